@@ -19,7 +19,7 @@ import type { Order } from "./order.js";
  */
 export class OrderedList<T extends Keys, Keys = T> {
   private readonly order: Order<Keys>;
-  /** The items in order, divided into chunks. No chunk is empty. */
+  /** No chunk is empty. */
   private readonly chunks: T[][] = [];
   private count = 0;
   /** Counts inserts and removals, so that the iterator can detect a change. */
@@ -49,12 +49,10 @@ export class OrderedList<T extends Keys, Keys = T> {
     return this.count;
   }
 
-  /** The first item in the order; undefined if the list is empty. */
   get first(): T | undefined {
     return this.chunks[0]?.[0];
   }
 
-  /** The item that ties with these keys, or undefined. */
   find(keys: Keys): T | undefined {
     const chunk = this.chunks[this.chunkIndexOf(keys)] ?? [];
     const found = chunk[this.indexIn(chunk, keys)];
@@ -67,7 +65,6 @@ export class OrderedList<T extends Keys, Keys = T> {
     const chunk = this.chunks[chunkIndex] ?? [];
     // A caller that steps through the list passes the previous result, at which the hint points.
     if (chunk[this.hint] !== keys) this.hint = this.indexIn(chunk, keys);
-    // Skip the item that has these keys, if it is listed.
     if (chunk[this.hint] === keys || this.ties(chunk[this.hint], keys)) this.hint += 1;
     return chunk[this.hint] ?? this.chunks[chunkIndex + 1]?.[0];
   }
@@ -190,7 +187,6 @@ export class OrderedList<T extends Keys, Keys = T> {
     return other !== undefined && this.order(other, item) < 0;
   }
 
-  /** The first item of a chunk with the lowest measure. It is cached until the chunk changes. */
   private leastIn(chunk: T[], measure: (item: T) => number): T {
     this.leastByChunk ??= new Map();
     const known = this.leastByChunk.getOrInsertComputed(chunk, () => new WeakMap());

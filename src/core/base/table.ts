@@ -1,7 +1,6 @@
-// A table is the immutable map in which the scheduler's state keeps its rows by id. Each call of
-// the scheduler returns a new state and leaves the old one usable, so copying a map for every
-// change would be too slow. A table is therefore a persistent hash trie (`trie.ts`): a change
-// copies only the few branches above its row, and shares the rest.
+// The scheduler's state keeps its rows in tables, by id. Each call of the scheduler returns a new
+// state and leaves the old one usable, so copying a map for every change would be too slow. A table
+// is therefore a persistent hash trie (`trie.ts`), whose versions share most of their branches.
 
 import { Leaf } from "./collision-tree.js";
 import { invariant } from "./fail.js";
@@ -46,9 +45,7 @@ export interface Table<Row> {
 export interface TableEdit<Row> {
   /** The row of a key after the changes so far; undefined if there is none. */
   get(key: string): Row | undefined;
-  /** Adds or replaces a row. */
   set(key: string, row: Row): void;
-  /** Removes the row of a key, if there is one. */
   delete(key: string): void;
   /** Ends the batch and returns the resulting table. Any further use of the batch throws. */
   done(): Table<Row>;
@@ -66,7 +63,7 @@ export function tableOf<Row>(entries: Iterable<readonly [string, Row]>): Table<R
   return edit.done();
 }
 
-/** Whether a value is a table. */
+/** Whether a value is a table, for code that walks a state without knowing its types. */
 export function isTable(value: unknown): value is Table<unknown> {
   return value instanceof TrieTable;
 }
@@ -135,13 +132,11 @@ class TrieTable<Row> implements Table<Row> {
     for (let leaf = walk.next(); leaf !== undefined; leaf = walk.next()) yield [leaf.key, leaf.row];
   }
 
-  /** Wraps the trie that a change has produced in a table. Returns this one if nothing changed. */
   withRoot(root: Trie<Row> | undefined, change: Change): Table<Row> {
     return root === this.root ? this : new TrieTable(root, this.size + change.growth);
   }
 }
 
-/** All new tables start from this one, whatever their type of row. */
 const theEmptyTable: Table<never> = new TrieTable<never>(undefined, 0);
 
 class TrieEdit<Row> implements TableEdit<Row> {

@@ -19,7 +19,6 @@ import { CollisionTree, dropLeaf, Leaf, type Leaves, leafFor, putLeaf } from "./
  */
 export type Trie<Row> = Branch<Row> | Leaves<Row>;
 
-/** A token that identifies the `Change` that created a branch, and that may still mutate it. */
 class Owner {}
 
 /** One insertion or removal, or one batch of them. It must not be used once its trie is shared. */
@@ -107,7 +106,6 @@ export function dropRow<Row>(
   const rest = dropRow(child, hash, key, change, usedBits + bitsPerBranch);
   if (rest === child) return node;
   if (rest === undefined) return removeChild(node, slot, at, change);
-  // Collapse a branch that has only one leaf left.
   if (node.children.length === 1 && !(rest instanceof Branch)) return rest;
   return replaceChild(node, at, rest, change);
 }
@@ -152,7 +150,7 @@ export function compareTries<Row>(
   for (const [key, row] of rows) visit(key, row, undefined);
 }
 
-/** Iterates over the leaves of a trie, depth first, and so by unsigned hash, then key. */
+/** Iterates over the leaves of a trie, depth first. */
 export class Walk<Row> {
   /** A stack with the nodes of each level, from the root down to the current position. */
   private readonly siblings: (readonly Trie<Row>[])[] = [];
@@ -163,7 +161,6 @@ export class Walk<Row> {
     if (root !== undefined) this.enter([root]);
   }
 
-  /** The next leaf, or undefined after the last one. */
   next(): Leaf<Row> | undefined {
     for (let depth = this.siblings.length - 1; depth >= 0; depth = this.siblings.length - 1) {
       const index = this.nextIndexes[depth] ?? 0;
@@ -187,9 +184,7 @@ export class Walk<Row> {
   }
 }
 
-/**
- * The slot for the five bits that follow `usedBits`. The last two are read as if zeros followed.
- */
+/** The slot for the five bits that follow `usedBits`. The hash's last two are padded with zeros. */
 function slotOf(hash: number, usedBits: number): number {
   return (hash << usedBits) >>> (32 - bitsPerBranch);
 }
@@ -244,7 +239,6 @@ function replaceChild<Row>(
   return withChildren(branch, branch.bitmap, children, change);
 }
 
-/** Returns the branch with a new leaf in an empty slot, whose index in `children` is `at`. */
 function insertChild<Row>(
   branch: Branch<Row>,
   slot: number,
@@ -265,7 +259,6 @@ function insertChild<Row>(
   return withChildren(branch, branch.bitmap | (1 << slot), children, change);
 }
 
-/** Returns the branch without the child in a slot, whose index in `children` is `at`. */
 function removeChild<Row>(
   branch: Branch<Row>,
   slot: number,
@@ -283,7 +276,6 @@ function removeChild<Row>(
   return withChildren(branch, branch.bitmap & ~(1 << slot), children, change);
 }
 
-/** Gives a branch new children: in place if `change` has created it, and otherwise in a copy. */
 function withChildren<Row>(
   branch: Branch<Row>,
   bitmap: number,

@@ -9,13 +9,9 @@ import { hasType } from "./resources/sparse/sparse.js";
 import { quotaTimer } from "./timer/quota-timer.js";
 import { type Timer, timerKey } from "./timer/timer.js";
 
-/** The settings that govern quota preemption in a partition. */
 type Rules = Pick<Partition, "queues" | "preemption">;
 
-/**
- * Returns the timers of a partition after a reload, with those of quota preemption updated. Such a
- * timer starts when a maximum falls below usage, moves with the delay, and ends when usage fits.
- */
+/** Returns the timers of a partition after a reload, with those of quota preemption updated. */
 export function quotaTimersUnder(before: Partition, after: Rules, now: Millis): Table<Timer> {
   const edit = before.timers.edit();
   for (const queue of before.queues.rows()) {

@@ -1,6 +1,6 @@
 import type { GangSpec, GangTaskGroup, TopologyRequest } from "./gang.js";
 
-/** The task groups that one topology request covers. */
+/** A topology request with its task groups, and the requests nested in it. */
 export interface TopologyScope {
   /** Includes the preferred level and the segments that it inherits. */
   readonly request: TopologyRequest;

@@ -1,12 +1,10 @@
 import { areExact, hasNegative, type Resources, renderResources } from "../resources/resources.js";
 import type { Checked, Rule } from "./rule.js";
 
-/** Checks that nothing that is stored is below zero. */
 function nothingIsNegative(partition: Checked): Iterable<string> {
   return brokenIn("I-26", everything(partition), hasNegative);
 }
 
-/** Checks that every summed quantity is exact. */
 function everyPartIsExact(partition: Checked): Iterable<string> {
   return brokenIn("Q-06", parts(partition), (amounts) => !areExact(amounts, true));
 }

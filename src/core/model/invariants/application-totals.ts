@@ -4,7 +4,6 @@ import type { TaskGroup } from "../application/task-group.js";
 import { noResources } from "../resources/resources.js";
 import { type Checked, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
-/** Checks that an application's allocated total is that of its real allocations. */
 function* allocatedIsSum(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     if (app.allocations.size === 0 && app.allocated === noResources) continue;
@@ -13,7 +12,6 @@ function* allocatedIsSum(partition: Checked): Iterable<string> {
   }
 }
 
-/** Checks that an application's placeholder total is that of its placed placeholders. */
 function* allocatedPlaceholderIsSum(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     if (app.allocations.size === 0 && app.allocatedPlaceholder === noResources) continue;
@@ -22,7 +20,6 @@ function* allocatedPlaceholderIsSum(partition: Checked): Iterable<string> {
   }
 }
 
-/** Checks that an application's pending total sums its asks, except those awaiting replacement. */
 function* pendingIsSum(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     const pending = [...app.asks.rows()].filter((ask) => !awaitsReplacement(ask));

@@ -82,7 +82,6 @@ function requiresNode({ shape }: Ask): boolean {
   return shape.requiredNode !== null;
 }
 
-/** Checks that each allocation whose release was requested has a valid type of release. */
 function* releaseTypesAreValid(partition: Checked): Iterable<string> {
   for (const app of partition.active) {
     for (const allocation of app.allocations.rows()) {
@@ -92,7 +91,6 @@ function* releaseTypesAreValid(partition: Checked): Iterable<string> {
   }
 }
 
-/** Checks that no key of an application names both an ask and an allocation. */
 function* askOrAllocation(partition: Checked): Iterable<string> {
   for (const app of partition.active) {
     for (const key of app.asks.keys()) {
@@ -129,7 +127,6 @@ function isSameMember(name: MemberName | null | undefined, other: MemberName): b
   return name?.applicationID === other.applicationID && name.allocationKey === other.allocationKey;
 }
 
-/** Lists what is wrong with the placeholder that an ask waits to replace. */
 function flawsOfReplacement(app: Application, ask: Ask, { releases }: Claim): string[] {
   const [name, ...others] = releases;
   const key = name?.allocationKey;
@@ -165,7 +162,6 @@ function hasValidTargetNode(app: Application, { nodeID, counted, releases }: Cla
   return nodeID !== null && counted === (nodeID !== placeholder.nodeID);
 }
 
-/** Returns why the type of an allocation's pending release is wrong, or undefined. */
 function flawOfRelease({ released, makesRoomFor, shape }: Allocation): string | undefined {
   // The core never requests `UNKNOWN_TERMINATION_TYPE` or `STOPPED_BY_RM`. The first is therefore
   // always wrong. The second is right only if the shim has reported the pod as stopping.

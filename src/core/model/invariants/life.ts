@@ -39,7 +39,6 @@ function* idleIsIdle(partition: Checked): Iterable<string> {
   }
 }
 
-/** Checks that an application that ended is no longer among the applications. */
 function* endedHaveLeft(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     if (isTerminal(app.state)) yield `I-20 ${app.id} is ${app.state} and still there`;

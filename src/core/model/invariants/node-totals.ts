@@ -13,7 +13,6 @@ function* allocatedIsSum(partition: Checked): Iterable<string> {
   }
 }
 
-/** Checks that `occupied` is the sum of a node's foreign allocations, each on only one node. */
 function* occupiedIsSum(partition: Partition): Iterable<string> {
   const places = new Map<string, string>();
   for (const { id, occupied, foreign } of partition.nodes.rows()) {
@@ -27,7 +26,6 @@ function* occupiedIsSum(partition: Partition): Iterable<string> {
   }
 }
 
-/** Checks that the partition counts everything placed, and the placeholders among it. */
 function* allocationsAreCounted(partition: Checked): Iterable<string> {
   const all = partition.active.flatMap((app) => [...app.allocations.rows()]);
   const placeholders = all.filter((allocation) => allocation.shape.placeholder);
@@ -36,7 +34,6 @@ function* allocationsAreCounted(partition: Checked): Iterable<string> {
   yield* unlessEqual(`${id} placeholder count`, partition.placeholderCount, placeholders.length);
 }
 
-/** Checks that every allocation and held capacity is on an existing node. */
 function* nothingIsOrphaned(partition: Checked): Iterable<string> {
   for (const app of partition.active) {
     for (const { nodeID, quotaOnly } of app.held ?? [])
@@ -53,7 +50,6 @@ function* nothingIsOrphaned(partition: Checked): Iterable<string> {
   }
 }
 
-/** Checks that a partition's capacity is the sum over its nodes. */
 function totalIsSum(partition: Partition): Iterable<string> {
   const capacities = [...partition.nodes.rows()].map((node) => node.total);
   return unlessSame(`Q-70 partition ${partition.name} total`, partition.total, capacities);

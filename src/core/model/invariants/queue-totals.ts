@@ -7,13 +7,10 @@ import { sumOf } from "../resources/amounts.js";
 import type { Resources } from "../resources/resources.js";
 import { type Checked, placedSizes, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
-/** Checks that a queue's pending total is the sum over its subtree. */
 const pendingIsSum = sumRule("I-04", "pending", pendingSizes);
 
-/** Checks that a queue's allocated total is the sum over its subtree. */
 const allocatedIsSum = sumRule("I-05", "allocated", placedSizes);
 
-/** Checks that a queue's preempting total is the sum of the victims in its subtree. */
 const preemptingIsSum = sumRule("C-225", "preempting", (app) =>
   [...app.allocations.rows()]
     .filter(({ released }) => released === "PREEMPTED_BY_SCHEDULER")
@@ -48,7 +45,6 @@ function collectBelow<Part>(
   return below;
 }
 
-/** Checks that every application lives in a leaf that exists. */
 function* everyApplicationHasALeaf(partition: Checked): Iterable<string> {
   for (const app of partition.all) {
     const leaf = partition.queues.get(app.submission.queue);
@@ -57,7 +53,6 @@ function* everyApplicationHasALeaf(partition: Checked): Iterable<string> {
   }
 }
 
-/** Checks that root is a parent, and every other queue has one. */
 function* everyQueueHasAParent({ queues }: Partition): Iterable<string> {
   if (!queues.has(rootPath)) yield "Q-69 there is no root";
   for (const { path, settings } of queues.rows()) {
@@ -75,7 +70,6 @@ function nodesMatchRoot(partition: Checked): Iterable<string> {
   return unlessSame("I-07 on all nodes", onNodes, inTree);
 }
 
-/** Checks that a queue counts the running applications below it. */
 function* runningIsCounted(partition: Checked): Iterable<string> {
   const apps = partition.all.filter(({ state }) => isRunningState(state));
   const running = collectBelow(apps, (app) => [app]);

@@ -6,7 +6,6 @@ import { type Timer, type TimerKind, timerKey } from "../timer/timer.js";
 import { hasMinimum, holdersIn } from "./gangs.js";
 import type { Checked, Rule } from "./rule.js";
 
-/** Checks that a timer is stored under its own key, and its subject exists. */
 function* timersHaveSubjects(partition: Partition): Iterable<string> {
   for (const [key, timer] of partition.timers.entries()) {
     const name = `A-03 timer ${timer.kind} of ${timer.subject}`;

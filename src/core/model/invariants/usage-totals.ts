@@ -6,12 +6,10 @@ import { type Usage, usageKey } from "../queue/usage.js";
 import { isZero } from "../resources/resources.js";
 import { type Checked, placedSizes, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
-/** Checks that a user's usage and application count at each queue are sums over its subtree. */
 function* userUsageIsSum(partition: Checked): Iterable<string> {
   yield* usageIsSum(partition, "user", partition.users, (app) => app.submission.user);
 }
 
-/** Checks the usage and application count of each group against the applications charged to it. */
 function* groupUsageIsSum(partition: Checked): Iterable<string> {
   yield* usageIsSum(partition, "group", partition.groups, (app) => app.group);
 }
@@ -24,7 +22,6 @@ function* holdersAreCounted(partition: Checked): Iterable<string> {
   }
 }
 
-/** Checks that a New application has no charged group. */
 function* groupsAreOpenInNew(partition: Checked): Iterable<string> {
   for (const { id, state, group } of partition.all) {
     if (state === "New" && group !== null) yield `Q-195 ${id} is New and charged to ${group}`;

@@ -41,7 +41,6 @@ export type Piece =
       readonly most: number | null;
     };
 
-/** The length of the longest pattern that is accepted. */
 const maxLength = 2000;
 /** The largest number in a repetition such as `{2,5}`. */
 const maxRepeats = 1000;
@@ -66,7 +65,6 @@ export function parseExpression(text: string): Piece | undefined {
 class Reader {
   /** The index of the next character to read. */
   private at = 0;
-  /** How many groups are open. */
   private depth = 0;
   /** Whether the flag `i` is in force. */
   private ignoresCase = false;
@@ -86,14 +84,12 @@ class Reader {
     return piece;
   }
 
-  /** Reads alternatives up to a `)` or the end of the pattern. */
   private readEither(): Piece {
     let piece = this.readSequence();
     while (this.skip("|")) piece = { kind: "either", pieces: [piece, this.readSequence()] };
     return piece;
   }
 
-  /** Reads one alternative, which may be empty. */
   private readSequence(): Piece {
     const pieces: Piece[] = [];
     for (let next = this.peek(); next !== undefined; next = this.peek()) {
@@ -103,7 +99,7 @@ class Reader {
     return { kind: "sequence", pieces };
   }
 
-  /** Reads the repetition that follows `piece`. Returns the piece unchanged if there is none. */
+  /** Reads the repetition that follows `piece`. */
   private readRepeat(piece: Piece): Piece {
     const bounds = this.readBounds();
     if (bounds === undefined) return piece;
@@ -260,7 +256,6 @@ class Reader {
     return within(first, last);
   }
 
-  /** Reads one literal character of a class, which may be escaped. */
   private readClassCharacter(): string {
     const character = this.next();
     return character === "\\" ? this.readEscapedCharacter() : character;
@@ -292,18 +287,15 @@ class Reader {
     return character;
   }
 
-  /** Returns the piece that matches one character; under the flag `i`, in either case. */
   private literal(character: string): Piece {
     const cases = this.ignoresCase ? casesOf(character) : [character];
     return take((other) => cases.includes(other));
   }
 
-  /** Undefined at the end of the pattern. */
   private peek(): string | undefined {
     return this.characters[this.at];
   }
 
-  /** Consumes the next character. Throws at the end of the pattern. */
   private next(): string {
     const character = this.characters[this.at];
     if (character === undefined) throw new Malformed("unexpected end");

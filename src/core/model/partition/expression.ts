@@ -112,7 +112,7 @@ function emitRepeat({ piece, least, most }: Repeat, next: number, program: Instr
   }
   for (let i = 0; i < least && first !== undefined; i++) {
     const again = emit(piece, first, program);
-    if (again === first) break; // A piece without steps; a thousand of them are none either.
+    if (again === first) break; // The piece emits no steps, however often it is repeated.
     first = again;
   }
   return first;

@@ -13,7 +13,7 @@ import type { PlacementRule } from "./placement-rule.js";
 import type { Reservation } from "./reservation.js";
 import type { RunHistory } from "./run-times.js";
 
-/** The name of the default partition. */
+/** The partition of a request that names none. */
 export const defaultPartition = "default";
 
 /** The partition of that name; an empty or missing name is the default one. */

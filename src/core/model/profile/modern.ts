@@ -1,7 +1,6 @@
 import type { LifeCycle } from "./life-cycle.js";
 import type { ProfileTable } from "./profile.js";
 
-/** The state transitions of the modern profile. */
 const moves = {
   New: { run: "Accepted", resume: "Resuming", fail: "Failing" },
   Accepted: { run: "Running", complete: "Completing", resume: "Resuming", fail: "Failing" },

@@ -1,6 +1,4 @@
-// A profile has options (`Choices`) and a lifecycle for applications. `classic` follows the 2021
-// gang scheduling design of Apache YuniKorn, and `modern` its current behaviour. `batch` extends
-// `modern` with backfill, and treats a gang as one unit for its whole life.
+// A profile has options (`Choices`) and a lifecycle for applications.
 //
 // A *declared* gang states the minimum of each task group, and needs no placeholders.
 

@@ -56,7 +56,7 @@ function odd(field: string, isName: (item: string) => boolean): string[] {
   return field.split(",").filter((item) => !isBlank(item) && !isName(item));
 }
 
-/** Whether a text is `*` with white space. Unlike with `trim`, a byte order mark is not that. */
+/** Whether a text is `*` amid white space. `trim` would also drop a byte order mark. */
 function isWildcard(text: string): boolean {
   return /^\p{White_Space}*\*\p{White_Space}*$/u.test(text);
 }

@@ -7,7 +7,6 @@ export type QueueState = "Active" | "Draining" | "Stopped";
 /** An event that changes the state of a queue or partition. */
 export type QueueEvent = "start" | "stop" | "remove";
 
-/** The state transitions. */
 const moves: Readonly<Record<QueueState, { readonly [Event in QueueEvent]?: QueueState }>> = {
   Active: { start: "Active", stop: "Stopped", remove: "Draining" },
   Draining: { start: "Active", remove: "Draining" },

@@ -42,7 +42,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Undefined unless the text is an int64 that a double represents exactly. */
+/** Parses an int64; undefined unless a double represents it exactly. */
 function int64Of(text: unknown): Quantity | undefined {
   if (typeof text !== "string" || !int64.test(text)) return undefined;
   const value = BigInt(text);

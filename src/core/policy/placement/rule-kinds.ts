@@ -41,12 +41,10 @@ function unlessEmpty(value: string | undefined): string | undefined {
   return value === "" ? undefined : value;
 }
 
-/** Reads a value as a single queue name, escaping dots. */
 function readName(value: string): Descent {
   return { from: "parent", names: [value.replaceAll(".", "_dot_")] };
 }
 
-/** Reads a dot-separated path, which is absolute if it starts with root. */
 function readPath(value: string): Descent {
   const names = value.split(".");
   return names[0] === rootPath
@@ -54,7 +52,6 @@ function readPath(value: string): Descent {
     : { from: "parent", names };
 }
 
-/** Reads a path if the value starts with `root.` (case-sensitive), otherwise a single name. */
 function readPathOrName(value: string): Descent {
   return value.startsWith(`${rootPath}.`) ? readPath(value) : readName(value);
 }

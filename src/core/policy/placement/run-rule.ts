@@ -49,7 +49,6 @@ export function runRule(rule: PlacementRule, submitter: Submitter, kindOf: KindO
   return { kind: "path", path };
 }
 
-/** The parent rule's result, or root if there is none. */
 function runParent(rule: PlacementRule | null, submitter: Submitter, kindOf: KindOf): RuleAnswer {
   if (rule === null) return root;
   const answer = runRule(rule, submitter, kindOf);

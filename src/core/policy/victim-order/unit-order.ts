@@ -43,7 +43,10 @@ export const costOrderBehindFence: Order<VictimCost> = (a, b) =>
 export const costOrder: Order<VictimCost> = (a, b) =>
   costClassOrder(a, b) || a.lostWork - b.lostWork || b.excess - a.excess || b.order - a.order;
 
-/** Several units cost the worst of each criterion, and the sum of their lost work. */
+/**
+ * Combines the costs of several units: the sum of their lost work, their largest `excess`, and the
+ * worst of each other criterion.
+ */
 export function totalCost(units: readonly { readonly cost: VictimCost }[]): VictimCost {
   const total = {
     penalty: 0,
