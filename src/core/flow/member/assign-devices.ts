@@ -45,7 +45,6 @@ export function assignDevicesIn(
   markSiteChanged(transaction.partition, node);
 }
 
-/** Asks the host for a member's devices, and copies them. Undefined if the host assigns none. */
 function chooseDevices(
   { host }: View,
   member: MemberEntry,

@@ -17,7 +17,7 @@ export function pickNode(
 ): NodeEntry | undefined {
   let best: NodeEntry | undefined;
   let bestScore = Number.NEGATIVE_INFINITY;
-  // True ends the search. With a score it is never true, so that all nodes are compared.
+  // True ends the search, so with a score all nodes are compared.
   const isChosen = (node: NodeEntry): boolean => {
     if (refuse(node) !== undefined) return false;
     if (score === undefined) return true;

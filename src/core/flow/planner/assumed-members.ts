@@ -39,7 +39,7 @@ export function withAssumedMembers(
   if (remainder === undefined) return undefined;
   const copiesOf = ({ size }: MemberEntry): number =>
     slotsIn((type) => amountIn(remainder, type), size);
-  // The model is the last ask whose size divides the remainder exactly, in every resource type.
+  // The model is the last ask whose size divides the remainder exactly.
   const model = [...asks]
     .reverse()
     .find((ask) =>
@@ -57,7 +57,7 @@ export function withAssumedMembers(
     : undefined;
 }
 
-/** Whether a demand has a remainder that is planned on no node, and only has to fit in sum. */
+/** Whether a demand has a remainder that is planned on no node. */
 export function fitsOnlyInSum(demand: Demand): boolean {
   return demand.remainder !== undefined && withAssumedMembers(demand) === undefined;
 }
@@ -97,11 +97,10 @@ export function expectedAsk({
 export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry) => boolean {
   const { app, first, remainder } = demand;
   // If the remainder includes GPUs and the gang starts on GPU model A, the remainder must be on
-  // model A too. If it uses no such resource, `flavor` is undefined, and every node passes.
+  // model A too.
   const flavor =
     remainder && app.partition.flavors.appliesTo(remainder) ? demand.flavor : undefined;
   const isInFlavor = (node: NodeEntry): boolean => node.flavor === (flavor ?? node.flavor);
-  // Without node filters, there is nothing to guess.
   if (remainder === undefined || !hasHostFilter(view)) return isInFlavor;
   // Guess that the workers are like the first ask, but without tags, and ask the host about them.
   const keepsTags = false;
@@ -148,7 +147,6 @@ function capacityOf({ total }: NodeEntry, type: number): number {
   return total[type] ?? 0;
 }
 
-/** Whether `amountOn`, added up over some nodes, reaches a sum in every resource type. */
 function holdsInSum(
   nodes: Iterable<NodeEntry>,
   { types, amounts }: Sum,

@@ -37,7 +37,6 @@ export class BestFit {
   private readonly sample: MemberEntry;
   /** Whether free capacity alone decides, so that the node pool's own slot counts can be used. */
   private readonly isPlain: boolean;
-  /** Whether the host scores nodes. */
   private readonly hasScore: boolean;
   private readonly capacities = new Map<Domain, number>();
 
@@ -47,7 +46,6 @@ export class BestFit {
     private readonly cohort: Cohort,
     private readonly near: readonly NodeEntry[],
   ) {
-    // The first bound has the most frequent size.
     const { asks, bounds, segment, parts } = cohort;
     this.sample = must(
       asks.find(({ size }) => size.key === bounds[0]?.size.key),
@@ -88,8 +86,7 @@ export class BestFit {
   costOf(scope: Domain, keys: readonly string[], need: number = this.need): number {
     const [key, ...narrower] = keys;
     if (key === undefined) return 0;
-    // The narrowest level has the weight 1, and each wider one `levelWeight` times as much. So 3
-    // racks in 2 blocks cost 2 * 4096 + 3.
+    // For example, 3 racks in 2 blocks cost 2 * 4096 + 3.
     const weight = narrower.reduce((product) => product * levelWeight, 1);
     let cost = 0;
     let left = need;
@@ -117,7 +114,6 @@ export class BestFit {
     need: number = this.need,
   ): Generator<readonly [Domain, number]> {
     const [key, ...narrower] = keys;
-    // No level is left, so the scope is itself a domain of the last level.
     if (key === undefined) return yield [scope, need];
     let left = need;
     for (const { item, capacity } of this.orderSubdomains(scope, key, narrower, need)) {
@@ -143,7 +139,7 @@ export class BestFit {
     return this.cohort.preferred === undefined ? this.bestScoreFirst(nodes) : nodes;
   }
 
-  /** Sorts nodes by the host's score, if there is one. Equal nodes keep their order. */
+  /** Sorts nodes by the host's score. Equal nodes keep their order. */
   private bestScoreFirst(nodes: readonly NodeEntry[]): readonly NodeEntry[] {
     return this.hasScore ? this.sortByScore(this.binsOf({ nodes })).map(({ item }) => item) : nodes;
   }
@@ -157,8 +153,7 @@ export class BestFit {
 
   /**
    * Splits a scope by the level `key`, and sorts the subdomains in the order in which `need` units
-   * fill them. Domains that the gang already uses come first, then new ones, and last the nodes
-   * without the label.
+   * fill them.
    *
    * @param narrower  the levels below `key`, whose cost decides which subdomain takes the last
    * units
@@ -218,7 +213,6 @@ export class BestFit {
     return this.binsOf(domain).reduce((sum, { capacity }) => sum + capacity, 0);
   }
 
-  /** Pairs each node with the number of members that it can take; 0 if the filter refuses it. */
   private binsOf({ nodes }: Pick<Domain, "nodes">): Bin<NodeEntry>[] {
     const { packing, sample } = this;
     const filter = packing.filterFor(sample);
@@ -235,11 +229,10 @@ export class BestFit {
  * and a launcher of 1 GPU amount to five workers.
  */
 function unitsIn({ asks, bounds }: Cohort, size: Sum): number {
-  // A single bound means that all asks have the same size.
   if (bounds.length === 1) return asks.length;
   const total = totalOf(asks);
   return Math.max(
-    // `-floor(-x)` rounds up. The resource type that needs the most members decides.
+    // `-floor(-x)` rounds up.
     ...size.types.map((type) => -Math.floor(-amountIn(total, type) / amountIn(size, type))),
   );
 }
@@ -247,7 +240,7 @@ function unitsIn({ asks, bounds }: Cohort, size: Sum): number {
 /**
  * Sorts bins in place, largest first. Then it finds the point at which one bin can hold the rest of
  * `need`, and moves the best such bin there: the one with the lowest cost, then the highest score,
- * then the least capacity. For a need of 10, capacities of 8, 6 and 3 become 8, 3 and 6.
+ * then the least capacity.
  *
  * @param costOf  rates a bin for the `share` of the need that it would take, as `scoreOf` does
  */

@@ -50,8 +50,7 @@ export interface Trial {
 export type ChoiceOutcome = Demand | "none" | "exhausted";
 
 /**
- * Finds a choice of groups for which a trial succeeds. If the demand is not for a subgang, or the
- * subgang has only one choice, this makes just the one trial.
+ * Finds a choice of groups for which a trial succeeds.
  *
  * @param first  the demand of the smallest choice
  */
@@ -80,7 +79,7 @@ class ChoiceSearch {
    * with fewer belong to another branch, as the example at `search` shows. Absent: 0.
    */
   private readonly floors = new Map<GroupNode, number>();
-  /** The keys of the whole choices that have been tried, so that none is tried twice. */
+  /** The keys of the whole choices that have been tried. */
   private readonly failed = new Set<string>();
   private trialsLeft: number;
   /** Whether a failed part of a choice counts as proof against all choices that contain it. */
@@ -123,12 +122,8 @@ class ChoiceSearch {
     return this.knownTwins;
   }
 
-  /** The most asks that a group may contribute: its limit, or else all that it has available. */
   private readonly limitOf = (node: GroupNode): number => this.limits.get(node) ?? node.available;
 
-  /**
-   * Whether `trial.rulesOut` rejects the least resources that any choice within the limits needs.
-   */
   private isRuledOut(): boolean {
     const { chooser, subgang, trial } = this;
     if (trial.rulesOut === undefined) return false;
@@ -157,7 +152,7 @@ class ChoiceSearch {
       // Spend only half of the budget here, and keep the rest for whole choices.
       if (!succeedsByKind.has(kind) && 2 * this.trialsLeft > this.trial.budget)
         succeedsByKind.set(kind, this.tryPart(new Map([[node, count]])));
-      // A kind that was not tried, for lack of budget, has no entry and gets no limit.
+      // A kind that was not tried gets no limit.
       if (succeedsByKind.get(kind) === false) this.limits.set(node, 0);
     }
   }
@@ -175,7 +170,6 @@ class ChoiceSearch {
    */
   private search(): Demand | undefined {
     const { chooser, limits, floors } = this;
-    // There is no choice if the limits leave too few asks for the subgang.
     this.trialsLeft -= chooser.nodes.length / groupsPerTrial;
     const choice = chooser.choose(this.limitOf, this.twins.twinOf);
     if (choice === undefined) return undefined;
@@ -187,15 +181,15 @@ class ChoiceSearch {
     conflict.forEach(([node, count], i) => {
       floors.set(node, Math.max(outerFloors[i] ?? 0, count));
     });
-    // Branch on each group, from the last to the first. In the example, b gets its old floor back
-    // and is limited, while a still has the raised floor. Then it is the turn of a.
+    // In the example, b gets its old floor back and is limited, while a still has the raised floor.
+    // Then it is the turn of a.
     for (const [i, [node, count]] of [...conflict.entries()].reverse()) {
       const floor = outerFloors[i] ?? 0;
       const limit = this.limitOf(node);
       floors.set(node, floor);
       // The loop goes on even after the budget is spent, to restore the other floors.
       if (count <= floor || this.trialsLeft <= 0) continue;
-      // Allow one ask fewer. If the group then cannot reach its minimum, leave it out altogether.
+      // A group that cannot reach its minimum with one ask fewer is left out altogether.
       limits.set(node, count - 1 < node.missing ? 0 : count - 1);
       const next = this.search();
       if (next !== undefined) return next;
@@ -230,9 +224,6 @@ class ChoiceSearch {
     return [...conflict];
   }
 
-  /**
-   * Tries a choice that satisfies the subgang. Returns undefined if it fails, or has failed before.
-   */
   private tryWhole(choice: Choice): Demand | undefined {
     const key = keyOf(choice);
     this.trialsLeft -= 1;

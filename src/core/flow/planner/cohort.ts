@@ -1,7 +1,6 @@
 // Turns a gang's topology requests into a tree of cohorts, which the planner then places.
 //
-// A gang and each of its task groups may have a request, and requests nest. A request can require
-// or prefer that its members share one domain of a level. It can also divide them into segments.
+// A gang and each of its task groups may have a request, and requests nest.
 //
 // For example, a gang of 8 requires one block, with segments of 4 that each require a rack. Its
 // cohort has 8 asks, `required: "block"` and two parts, each with 4 asks and `required: "rack"`. If
@@ -20,7 +19,7 @@ import { matchHeldPlaces, placesOfMembers } from "../../ledger/held-places.js";
 import type { GangTaskGroup, TopologyRequest } from "../../model/application/gang.js";
 import { inheritedFrom, type TopologyScope } from "../../model/application/topology-scope.js";
 
-/** Asks with a common topology request: a gang, a task group or a segment. */
+/** Asks with a common topology request. */
 export interface Cohort {
   readonly asks: readonly MemberEntry[];
   /** Conditions that any placement must meet, for quick rejection. */
@@ -103,7 +102,7 @@ export function cohortOf(demand: Demand, withRunning = true): Cohort {
       ...cohortOfGroups(groups, inheritedFrom(scope)),
       ...children.filter((child) => scopesWithAsks.has(child)).flatMap(cohortOfScope),
     ].sort(
-      // Confined parts go first, because they have fewer options. Then larger parts go first.
+      // Confined parts go first, because they have fewer options.
       (a, b) => Number(isConfined(b)) - Number(isConfined(a)) || b.asks.length - a.asks.length,
     );
     // The parts have inherited the request's segments, and divide their own asks into them. So the
@@ -143,7 +142,6 @@ export function innermostCohort(demand: Demand): Cohort {
   return whole.required === undefined && only !== undefined && other === undefined ? only : whole;
 }
 
-/** Lists the task groups of a scope and of all scopes inside it. */
 function groupsWithin(scope: TopologyScope, into: GangTaskGroup[] = []): GangTaskGroup[] {
   for (const group of scope.groups) into.push(group);
   for (const child of scope.children) groupsWithin(child, into);
@@ -207,17 +205,14 @@ function findAnchor(anchors: readonly NodeEntry[], keys: readonly string[]): Nod
   return [...byDomain.values()].reduce((a, b) => (b.length > a.length ? b : a))[0];
 }
 
-/** Whether a member is one of the asks to be placed, rather than a running member. */
 function needsNode({ status }: MemberEntry): boolean {
   return status !== "allocated";
 }
 
-/** Whether a cohort must keep to some domains, and so has fewer options than one that need not. */
 function isConfined({ required, segment }: Cohort): boolean {
   return required !== undefined || segment !== undefined;
 }
 
-/** Builds a cohort from members. The pending ones become its asks, the other ones its anchors. */
 function cohortWith(
   members: readonly MemberEntry[],
   { required, preferred, segment }: TopologyRequest,
@@ -250,9 +245,7 @@ function segmentsOf(
   { segment, preferred }: TopologyRequest,
 ): Cohort[] {
   if (segment === undefined) return [];
-  // Maps each member to the name of its segment, such as 1 or "workers 0".
   const segmentOf = new Map<MemberEntry, number | string>();
-  // The sum of the minimums of the earlier groups.
   let offset = 0;
   for (const group of groups) {
     const members = membersOf(group);

@@ -3,8 +3,7 @@
 // search (`search.ts`) all test and place asks through one `Packing`.
 //
 // Placements are tentative. They are made in a transaction, so later asks see the capacity as used,
-// and a rollback undoes them. Beside them, the packing records what the caller needs to explain a
-// failure: which node filters refused a node, and whether the search gave up.
+// and a rollback undoes them.
 //
 // The planner works on shapes. A gang of one launcher and 64 workers has two shapes, so a search
 // need not try the workers in different orders.
@@ -50,9 +49,9 @@ export interface Shape {
 /** A shape while `shapesOf` collects its asks. `conditions` names its filter and required node. */
 type GrowingShape = Shape & { readonly asks: MemberEntry[]; readonly conditions: string };
 
-/** One run of the planner: the placements so far, the steps spent, and what was in the way. */
+/** One run of the planner: its placements, and what the caller needs to explain a failure. */
 export class Packing {
-  /** The placements so far. A rollback of the transaction removes those that it undoes. */
+  /** A rollback of the transaction removes the placements that it undoes. */
   readonly placements: Placement[] = [];
   /** The filters that have refused a node with enough free capacity, by their keys. */
   readonly refusals = new Map<string | undefined, NodeFilter>();
@@ -94,9 +93,7 @@ export class Packing {
     return isAllowed;
   }
 
-  /**
-   * Marks the packing as exhausted, for a problem that is too large to search, and returns false.
-   */
+  /** Gives up on a problem that is too large to search. */
   giveUp(): false {
     this.isExhausted = true;
     return false;
@@ -135,7 +132,6 @@ export class Packing {
    */
   pick(ask: MemberEntry, filter: NodeFilter): NodeEntry | undefined {
     const { nodes } = this.transaction;
-    // Without a score, the first accepting node in the order of the policy is the best.
     if (filter.score === undefined)
       return nodes.firstFit(ask.size, (node) => this.accepts(ask, filter, node));
     return pickNode(nodes, ask, {
@@ -160,7 +156,7 @@ export class Packing {
       const { requiredNode, taskGroupName, tags } = ask.shape;
       // Describe the ask's conditions as a text, which is empty if it has none. There are three
       // cases:
-      // - The filter has a key. Equal filters have equal keys, so that is the text.
+      // - The filter has a key. That is the text.
       // - It has no key, and so may treat every ask differently. The text is then the ask's unique
       //   `ask.shape.key`, which gives the ask a shape of its own.
       // - It has no key, but there are many asks. So many shapes would make the search too slow, so

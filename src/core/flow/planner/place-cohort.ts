@@ -79,7 +79,7 @@ export function listHoldingParts(
   scope: Domain,
 ): Domain[] {
   const kinds = [...Map.groupBy(cohort.parts, kindOfPart).values()];
-  // Whether a domain holds all the parts of one kind. They are equal, so the first stands for all.
+  // The parts of one kind are equal, so the first stands for all.
   const holdsAll = (same: readonly Cohort[], domain: Domain): boolean => {
     const part = must(same[0], "a kind has a part");
     // How many times the part fits into one domain of its own required level.
@@ -87,7 +87,6 @@ export function listHoldingParts(
       Math.min(
         ...part.bounds.map(({ size, count }) => transaction.nodes.countSlots(size, inner) / count),
       );
-    // Add up the whole copies over the part's possible domains. Each part of the kind needs one.
     const holding = listHoldingParts(transaction, part, domain);
     return holding.reduce((sum, each) => sum + Math.floor(copiesIn(each)), 0) >= same.length;
   };
@@ -117,7 +116,6 @@ function requiredDomains(
 ): Iterable<readonly Domain[]> {
   const allowed = listHolding(transaction, cohort, scope);
   if (cohort.surplus === 0 || allowed.length < 2) return [allowed];
-  // `fit` counts in segments if the cohort has any, and otherwise in members.
   const wanted = fit.need + Math.ceil(cohort.surplus / (cohort.segment?.size ?? 1));
   const shortfallOf = (domain: Domain): number => Math.max(0, wanted - fit.capacityOf(domain));
   return Map.groupBy(allowed.sort(ascending(shortfallOf)), shortfallOf).values();
@@ -173,7 +171,6 @@ function* candidateDomains(
   }
 }
 
-/** Lists the levels from the widest down to a cohort's preferred one; none without a preference. */
 function preferredKeys({ transaction }: Packing, { preferred }: Cohort): readonly string[] {
   return preferred === undefined ? [] : keysDownTo(transaction.partition.topologyLevels, preferred);
 }
@@ -208,7 +205,6 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
     packing.shapesOf(asks).length === 1;
   // Nor can it help a single task group, which has already tried all its domains.
   if (areSegmentsEqual || (parts.length === 1 && segment === undefined)) return false;
-  // With too many parts, trying all combinations would take too long.
   if (countLeaves(cohort) > maxJointCohorts) return packing.giveUp();
   return assignDomains(
     packing,
@@ -217,12 +213,10 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
   );
 }
 
-/** Counts the innermost cohorts of a tree. A cohort without parts counts as 1. */
 function countLeaves({ parts }: Cohort): number {
   return parts.reduce((sum, part) => sum + countLeaves(part), 0) || 1;
 }
 
-/** Places the parts of a cohort one after another, each in its best domain within `domain`. */
 function placeGroups(
   packing: Packing,
   { parts, preferred, anchors }: Cohort,
@@ -260,7 +254,6 @@ function placeSegments(
   // The domain that is being filled. All segments share this index, so it only moves forward.
   let at = 0;
   return cohort.parts.every((segment) => {
-    // Stay in a domain until a segment no longer fits there, and then move on to the next.
     if (segment.anchors.length === 0) {
       for (let domain = domains[at]; domain !== undefined; domain = domains[++at]) {
         if (placeCohort(packing, segment, domain)) return true;
@@ -305,7 +298,6 @@ function assignDomains(
     // step.
     packing.steps += 1 + Math.floor((sharing.length + nodes.length) / 8);
     if (!mayHold(transaction, { bounds: boundsOf(sharing) }, domain)) continue;
-    // The cohort's own parts choose next, within this domain, and then the other cohorts.
     const parts = cohort.parts.map((part) => [part, domain] as const);
     const assigned = [...shapes, ...own.map((shape) => ({ ...shape, nodes }))];
     if (assignDomains(packing, [...parts, ...rest], assigned)) return true;

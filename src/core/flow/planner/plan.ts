@@ -6,8 +6,8 @@
 // - It packs by first fit, the largest members first (`pack.ts`).
 // - It backtracks, but only for tight or constrained demands (`search.ts`).
 //
-// First fit costs one node search per member, and `tuning.ts` bounds the rest. An exhausted budget
-// never proves that a demand cannot fit. See docs/internals/planner.md.
+// First fit costs one node search per member, and `tuning.ts` bounds the rest. See
+// docs/internals/planner.md.
 
 import type { Demand } from "../../index/asks/demand.js";
 import type { NodeEntry } from "../../index/entries.js";
@@ -53,7 +53,7 @@ export function planPlacement(
   const whole = withAssumedMembers(demand);
   if (whole !== undefined) {
     const plan = planPlacement(view, transaction, whole, options);
-    // An empty key marks an assumed member. Only the real asks belong in the result.
+    // An empty key marks an assumed member.
     return isPlan(plan) ? plan.filter(({ ask }) => ask.shape.key !== "") : plan;
   }
   const short = findShortBound(transaction.nodes, demand);
@@ -77,8 +77,6 @@ export function planPlacement(
   } else if (isMixedOnly(view, demand, options)) isPlaced = packMixed(packing, demand);
   else isPlaced = pack(packing, demand.asks);
   const placements = [...packing.placements];
-  // A remainder that could not be turned into assumed members must fit in sum beside the placed
-  // asks.
   const fitsWithRemainder =
     isPlaced && remainderFits(view, transaction, demand, options.isHypothetical);
   transaction.rollback(checkpoint);
@@ -138,10 +136,7 @@ function isPlain(view: View, demand: Demand, { preferred }: PlanOptions): boolea
   return !hasHostFilter(view) && asks.every(({ shape }) => shape.requiredNode === null);
 }
 
-/**
- * Whether a demand has several sizes, but no node filter and no limit per node, so that `packMixed`
- * can decide by free capacity alone.
- */
+/** Whether `packMixed` can decide a demand of several sizes by free capacity alone. */
 function isMixedOnly(
   view: View,
   demand: Demand,

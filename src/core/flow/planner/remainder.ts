@@ -101,9 +101,7 @@ function largestFirst(
     );
 }
 
-/**
- * Returns the fraction of a remainder, from 0 to 1, that a node has free in every resource type.
- */
+/** Returns the fraction of a remainder that a node has free in every resource type. */
 function fractionOn(node: NodeEntry, remainder: Sum): number {
   return Math.max(
     0,
@@ -176,11 +174,10 @@ export function restoreRemainder(
   const quotas = app.scopes.filter(({ isCluster }) => !isCluster);
   if (live.length === 0) return;
   const placements = live.flatMap((ask) => (ask.node === null ? [] : { ask, node: ask.node }));
-  // Treat the running members as a demand with this remainder.
   const allowed = variantsOf({ ...demandOfGang(app, live), remainder }).filter(
     (each) => findFull(quotas, each.remainder ?? remainder) === undefined,
   );
-  // Prefer a variant whose nodes have enough free capacity. Failing that, hold what is free.
+  // If no variant has enough free capacity, hold what is free.
   const demand =
     allowed.find((each) => remainderFits(view, new Transaction(app.partition), each)) ?? allowed[0];
   if (demand === undefined) return;

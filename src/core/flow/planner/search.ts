@@ -7,9 +7,6 @@
 //
 // For example, members of 4, 3 and 3 GPUs meet nodes of 6 and 4. The 4 would take two slots of 3 on
 // the first node, but only one on the second. So it goes to the second, and the rest fits.
-//
-// Under affinity the order of placement matters, so the search tries several orders of the shapes
-// that have it.
 
 import { must } from "../../base/fail.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
@@ -41,7 +38,7 @@ export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]
     .sort((a, b) => a.nodes.length - b.nodes.length);
   const nodes = [...new Set(shapes.flatMap((shape) => shape.nodes))];
   const members = shapes.reduce((sum, { asks }) => sum + asks.length, 0);
-  // A small problem is searched exhaustively. A large one gets a small budget, and takes shortcuts.
+  // A large problem gets a small budget, and takes shortcuts.
   const isSmall = members * nodes.length <= smallProblem;
   // Suppose that 100 nodes are all empty and equal. If an ask leads to a failure on one, trying the
   // other 99 is a waste. But that holds only if nothing except capacity tells the nodes apart.
@@ -51,7 +48,6 @@ export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]
     scoped.every(
       (shape) => shape.nodes === scoped[0]?.nodes && shape.first.shape.requiredNode === null,
     );
-  // The search tries only one of the nodes that share a name.
   const nameOf = isSymmetric
     ? usableCapacityFor(scoped.map(({ first }) => first.size))
     : ({ id }: NodeEntry): string => id;
@@ -118,7 +114,7 @@ class Backtracking {
   /**
    * Places all shapes, or none. A shape with affinity may need another to be placed before it, so
    * up to `maxShapeOrders` orders of such shapes are tried, each after and before the shapes
-   * without affinity. Reaching that limit does not mark the packing as exhausted.
+   * without affinity.
    */
   run(shapes: readonly ScopedShape[]): boolean {
     const plain = shapes.filter(({ hasAffinity }) => !hasAffinity);
@@ -134,7 +130,7 @@ class Backtracking {
     return false;
   }
 
-  /** Places shapes in the given order, or none. It fails at once if one has too few slots left. */
+  /** Places shapes in the given order, or none. */
   private solve(shapes: readonly ScopedShape[]): boolean {
     const [shape, ...rest] = shapes;
     if (shape === undefined) return true;
@@ -144,7 +140,6 @@ class Backtracking {
     );
   }
 
-  /** Whether a shape's nodes have a slot for each of its asks. Reading 16 nodes costs one step. */
   private hasSlots({ first, asks, nodes }: ScopedShape): boolean {
     this.packing.steps += Math.floor(nodes.length / 16);
     let slots = 0;
@@ -204,7 +199,7 @@ class Backtracking {
 
   /**
    * Places an ask on the first slot, from `frame.at` on, whose node accepts it and is not in
-   * `tried`. Leaves `frame.at` at that slot. Skipping 8 slots costs one step.
+   * `tried`. Leaves `frame.at` at that slot.
    */
   private placeNext(
     ask: MemberEntry,
@@ -237,8 +232,6 @@ class Backtracking {
     const slots: { node: NodeEntry; loss: number }[] = [];
     for (const node of nodes) {
       const competing = later.filter((other) => other.nodes.has(node));
-      // Counts the slots that the remaining shapes keep on this node beside `placed` asks of this
-      // one.
       const slotsLeftAfter = (placed: number): number => {
         const free = (type: number): number =>
           freeOn(node, type) - placed * amountIn(first.size, type);

@@ -15,7 +15,8 @@ import { blockingReservations, planAround } from "./backfill.js";
 
 /**
  * Places a preemptor that fits, and that only reservations keep waiting, provided that it is within
- * its guarantee. It could evict running work, so idle capacity does not stop it either.
+ * its guarantee. It could evict running work, so capacity that is merely kept idle for a holder
+ * does not stop it either.
  *
  * @returns undefined if it cannot pass those reservations
  */

@@ -1,10 +1,10 @@
 // Jobs that are backfilled on a prediction may outlast it, and so let in further jobs, without end.
 // A holder therefore takes the next of three safety factors once it would fit but for the work that
-// has started under the present one. From then on it counts on no guessed end
-// of the earlier work, which may be a notebook. Each step takes no longer than the longest job, and
-// the last factor trusts no prediction. With one more such time for backfilled jobs that have a
-// limit, the holder starts within four times the longest job (promise 8). Behind one long job that
-// it cannot avoid, it keeps its factor, and short jobs are backfilled all the while.
+// has started under the present one. From then on it counts on no guessed end of the earlier work,
+// which may be a notebook. Each step takes no longer than the longest job, and the last factor
+// trusts no prediction. With one more such time for backfilled jobs that have a limit, the holder
+// starts within four times the longest job. Behind one long job that it cannot avoid, it keeps its
+// factor, and short jobs are backfilled all the while.
 
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
@@ -25,7 +25,7 @@ export function safetyFactorOf(demand: Demand): number {
   return findPostponement(demand)?.safetyFactor ?? 1;
 }
 
-/** After a plan: gives a holder its first safety factor, or the next one. */
+/** Call this after a plan. It gives a holder its first safety factor, or the next one. */
 export function reviewSafetyFactor(view: View, entry: ReservationEntry): void {
   const { demand, row, app } = entry;
   const record = findPostponement(demand);
@@ -34,8 +34,9 @@ export function reviewSafetyFactor(view: View, entry: ReservationEntry): void {
   const [factor, ignoresUntil] = [safetyFactorOf(demand), row.ignoresUntil ?? null];
   if (record?.safetyFactor !== factor || record.ignoresUntil !== ignoresUntil)
     updatePostponement(demand, { guessingSince, safetyFactor: factor, ignoresUntil });
-  // Work that started while the job was not the holder was not let in by its guesses. One that was
-  // overtaken continues its step, or frequent urgent jobs would keep it from ever completing one.
+  // Work that started while the job was not the holder was not let in by its guesses. A holder that
+  // was overtaken continues its step, or frequent urgent jobs would keep it from ever completing
+  // one.
   const heldSince = isOvertaken(demand) ? guessingSince : (record?.heldSince ?? row.madeAt);
   const since = Math.max(guessingSince, heldSince);
   // A new reservation takes the last step again, because it waits for all work at first.
@@ -48,8 +49,8 @@ export function reviewSafetyFactor(view: View, entry: ReservationEntry): void {
 }
 
 /**
- * Whether a holder has to wait, and would not but for the work that has started since a time.
- * That work must have been expected to end by the holder's start, or the holder has a better plan.
+ * Whether a holder has to wait only because of the work that has started since a time. That work
+ * must have been expected to end by the holder's start, or the holder has a better plan.
  */
 function isDelayedByGuesses(view: View, entry: ReservationEntry, since: Millis): boolean {
   const { demand, row, startAt, nodes, scopes, app } = entry;
