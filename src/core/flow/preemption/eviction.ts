@@ -2,7 +2,7 @@ import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import type { NoEviction } from "../../model/obstacle.js";
 import type { QuotaAmounts } from "../../model/resources/share.js";
 
-/** The victims for an ask, and its nominated node. */
+/** A plan for a single ask, unlike a `Nomination`, which covers a whole demand. */
 export interface Eviction {
   readonly ask: MemberEntry;
   readonly node: NodeEntry;

@@ -102,7 +102,7 @@ function highestBelow({ settings }: QueueEntry, highest: number): number | undef
   return priorityOffset > highest ? undefined : Number.POSITIVE_INFINITY;
 }
 
-/** Whether the ask would exceed this queue's own maximum. */
+/** Whether this queue's usage plus the ask would exceed its maximum or that of an ancestor. */
 function isFull(queue: QueueEntry, size: Size): boolean {
   const used: Amounts = [...queue.allocated];
   addTo(used, size);

@@ -46,7 +46,6 @@ function isPlacedByFirstFit(view: View, demand: Demand): boolean {
   return isUniform(view, demand);
 }
 
-/** Returns the functions with which a search applies the awaited releases, one node at a time. */
 function deferReleases(
   view: View,
   transaction: Transaction,

@@ -1,5 +1,6 @@
 // With a queue for each user, most preemptors are alone in a leaf that uses nothing. Such leaves
-// have no victims, and equal claims on those of other queues, so one failed search answers for all.
+// have no victims, and equal rights to the work of other queues, so one failed search answers for
+// all.
 
 import type { Millis } from "../../../base/time.js";
 import type { Demand } from "../../../index/asks/demand.js";

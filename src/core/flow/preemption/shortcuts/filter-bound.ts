@@ -11,7 +11,6 @@ import { Packing } from "../../planner/packing.js";
 import { dependsOnNeighbours, isPlan, planPlacement } from "../../planner/plan.js";
 import type { VictimSet } from "../units/victim-set.js";
 
-/** Nodes that the host refuses for an ask. */
 interface Refusal {
   readonly ask: MemberEntry;
   readonly nodes: readonly NodeEntry[];
@@ -39,7 +38,7 @@ export function findRefusals(
   });
 }
 
-/** Whether the return of the candidates has made none of those nodes acceptable. */
+/** Whether the return of the candidates has made none of the refused nodes acceptable. */
 export function areStillRefused(view: View, refusals: readonly Refusal[]): boolean {
   return refusals.every(({ ask, nodes }) => {
     const { refuse } = nodeFilterOf(view, ask);

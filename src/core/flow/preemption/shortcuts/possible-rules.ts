@@ -69,7 +69,6 @@ export function mayLeafHaveRule(
   leaf: QueueEntry,
   divisions: Divisions,
 ): boolean {
-  // Nothing is ruled out under YuniKorn's search, or if any job may consolidate.
   if (!usesGangPreemption(partition) || partition.consolidatesAlways) return true;
   return leaf.settings.preemptsWithinQueue === true || mayLeafReclaim(leaf, divisions);
 }
@@ -86,7 +85,6 @@ export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisi
   return variantsOf(demand).every((each) => findsNothing(view, each, divisions));
 }
 
-/** Does the test of `hasNothingToTake` for one variant. */
 function findsNothing(view: View, demand: Demand, divisions: Divisions): boolean {
   const { partition, queue } = demand.app;
   // The tests below know only about fair shares and priorities.
@@ -125,7 +123,6 @@ function mayGainInLeaf({ now }: View, demand: Demand, { lowestPriorities }: Divi
   if (queue.settings.preemptsNewer || hasAlternatives(demand)) return true;
   if (partition.ends.releasing.size > 0 && findUp(queue, (each) => each.guaranteed !== null))
     return true;
-  // The lowest priority among the leaf's evictable members; infinite if it has none.
   const lowest = lowestPriorities.getOrInsertComputed(queue, () =>
     victimsIn(partition, queue, now).victims.reduce(
       (least, { member }) =>
@@ -163,18 +160,12 @@ function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
  */
 function mayPreemptAboveShare(ask: MemberEntry): boolean {
   const { app } = ask;
-  // Some of the queue's usage is only set aside for this application, so the real usage is lower.
   if (hasCapacitySetAside(app)) return true;
   // Consolidation needs no share.
   const demand = app.partition.consolidatesAlways ? findPreemptingDemand(ask) : undefined;
-  // A gang that could start with other task groups may need less, and is not ruled out.
   return demand !== undefined && (hasAlternatives(demand) || fitsInSum(demand));
 }
 
-/**
- * Whether a leaf or one of its ancestors is below its guarantee or its fair share. Most of a
- * backlog is in leaves for which this is false, whatever the demand.
- */
 function mayLeafReclaim(leaf: QueueEntry, divisions: Divisions): boolean {
   const mayClaim = (queue: QueueEntry): boolean =>
     isBelowGuarantee(queue) || isBelowFairShare(queue, divisions);

@@ -48,7 +48,6 @@ export function listAttempts(view: View, demand: Demand): Attempt[] {
   ];
 }
 
-/** Returns a list of one attempt, or an empty list if there are no rules. */
 function attempt(rules: VictimRules | undefined, queue: QueueEntry | null): Attempt[] {
   return rules === undefined ? [] : [[rules, queue]];
 }

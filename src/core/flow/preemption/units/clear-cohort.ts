@@ -80,7 +80,6 @@ export function clearCohort(
       ? cohort.parts.every((part) => clearCohort(victims, packing, part, domain, comparedPerPart))
       : clearDomain(victims, packing, cohort, domain);
   const [only, other] = domains;
-  // With exactly one domain and no preferred level, there is nothing to compare.
   if (only !== undefined && other === undefined && cohort.preferred === undefined)
     return packing.transaction.attempt(() => clear(only));
   const toCompare = hasManyDomains ? maxTriedEstimates : compared;
@@ -88,8 +87,8 @@ export function clearCohort(
   let best = findClearing(victims, packing, domains, toCompare, clear, noCostLimit, estimates);
   if (best === undefined || cohort.preferred === undefined || cohort.asks.length === 1)
     return applyClearing(victims, packing, best);
-  // `best` may be spread over many racks. Try to narrow it, first to one block and then to one
-  // rack. A mere preference justifies no further harm, so a narrower clearing must be affordable.
+  // Narrow `best`, first to one block and then to one rack. A mere preference justifies no further
+  // harm, so a narrower clearing must be affordable.
   const isAffordable = costsAtMost(best, partition.total);
   const keys = keysDownTo(partition.topologyLevels, cohort.preferred);
   for (let depth = 1; depth <= keys.length; depth++) {
@@ -161,10 +160,6 @@ export function usableBy({ view }: VictimSet, { asks }: Cohort): (node: NodeEntr
   return (node) => filters.some((filter) => mayEverAccept(filter, node));
 }
 
-/**
- * Sorts domains by their potential (`potentialOn`), highest first. Of equal ones, that in which
- * more members fit now comes first.
- */
 function sortByPotential(
   victims: VictimSet,
   domains: readonly Domain[],
@@ -194,8 +189,6 @@ function clearDomain(
 ): boolean {
   const isEverywhere = domain.labels.size === 0;
   if (!isEverywhere && !bounds.every((bound) => holdsWhenEmpty(domain.nodes, bound))) return false;
-  // The shape with the fewest possible nodes goes first. Otherwise another shape might take those
-  // nodes.
   const shapes = packing.shapesOf(asks);
   if (shapes.length > 1 && packing.hasConditions) sortByAcceptedNodes(packing, shapes, domain);
   const domainNodes = isEverywhere ? undefined : domain.nodes;
@@ -213,8 +206,9 @@ function clearDomain(
 }
 
 /**
- * Sorts shapes in place, those whose filters accept the fewest nodes first. A shape that accepts no
- * node comes last, because its affinity may be waiting for another shape to be placed.
+ * Sorts shapes in place, those whose filters accept the fewest nodes first, so that no other shape
+ * takes those nodes. A shape that accepts no node comes last, because its affinity may be waiting
+ * for another shape to be placed.
  */
 function sortByAcceptedNodes(packing: Packing, shapes: Shape[], { nodes }: Domain): void {
   const counts = new Map(
@@ -241,8 +235,8 @@ function clearShape(
   only: readonly NodeEntry[] | undefined,
 ): boolean {
   const allowed = only && new Set(only);
-  // A stack of the nodes that may have space for an ask. Evictions add the nodes that they free.
-  // For the whole cluster it starts empty, because `packing.pick` finds the free nodes there.
+  // A stack of the nodes that may have space for an ask. For the whole cluster it starts empty,
+  // because `packing.pick` finds the free nodes there.
   const mayHaveSpace = only?.filter((node) => fitsOn(node, first.size)) ?? [];
   let offers: NodeOffers | undefined;
   const rejected = new Set<NodeEntry>();

@@ -92,7 +92,6 @@ function kindOfNode(victims: VictimSet, { app }: Demand, node: NodeEntry | null)
   return `${node.total} ${node.occupied} ${members.sort()}`;
 }
 
-/** Returns the first item of each kind, up to `count` items. */
 function takeDistinct<T>(items: readonly T[], kindOf: (item: T) => string, count: number): T[] {
   const kinds = new Set<string>();
   const taken: T[] = [];

@@ -21,7 +21,6 @@ export class GangLosses {
     return member.app.gangState?.hasSurplus ? (this.byGroup.get(groupKeyOf(member)) ?? 0) : 0;
   }
 
-  /** Returns the losses of a gang whose task groups form a tree. */
   ofTree(tree: GroupTree): TreeLosses {
     return this.byTree.getOrInsertComputed(tree, () => new TreeLosses(tree));
   }

@@ -47,7 +47,6 @@ function swapForOneGang(search: VictimSearch, units: readonly VictimUnit[]): boo
   return false;
 }
 
-/** Replaces small victims with larger units of a lower price. */
 function swapForLarger(search: VictimSearch, small: readonly VictimUnit[]): void {
   const { victims, demand, transaction } = search;
   const others = new OtherPreemptors(victims, demand);
@@ -72,8 +71,7 @@ function swapForLarger(search: VictimSearch, small: readonly VictimUnit[]): void
   const evictSeveral = (): boolean =>
     evictLarger(victims, demand, larger, small) && search.clearGuarantee() && search.addVictims();
   if (small.length > 1 && demand.asks.length > 1) swapIfCheaper(evictSeveral);
-  // Trying a unit alone is costly, so first drop those that cannot beat `best`. All amounts are
-  // shares of the cluster.
+  // Trying a unit alone is costly, so first drop those that cannot beat `best`.
   const ownShare = shareOf(demand.total, transaction.partition.total);
   const singles = larger.units.filter((unit) => {
     // Count only as much of what all preemptors want as the unit frees or this demand needs.
@@ -140,7 +138,6 @@ function shrinkGroups(search: VictimSearch): void {
   }
 }
 
-/** Replaces some victims with units that pass `allows`, if those are enough. */
 function swapForAllowed(
   search: VictimSearch,
   units: readonly VictimUnit[],

@@ -31,7 +31,6 @@ import {
   turnEndsAt,
 } from "./victim-cost.js";
 
-/** If a list begins with more members than this that have ended, they are cut off. */
 const maxEndedVictims = 32;
 
 /**
@@ -104,18 +103,13 @@ function update(list: VictimList, now: Millis): void {
   changed.clear();
 }
 
-/**
- * The work that a listed victim would lose now.
- */
 function lostWorkOf({ member, share, since, isSurplus }: ListedVictim, now: Millis): number {
-  // NaN stands for a held place.
   if (!Number.isNaN(share)) return share * countedRunMs(since, now);
   const around = surplusAround(member);
   // As in `listApplication`, a place that is not listed as surplus is priced as needed.
   return baseCostOf(member, isSurplus || !Number.isFinite(around) ? around : 0, now).lostWork;
 }
 
-/** The entries of an application's evictable allocations and held places. */
 function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
   const { members, gangState, heldPlaces } = app;
   if (!usesNodes(app)) return [];
@@ -143,7 +137,6 @@ function listApplication(app: ApplicationEntry, now: Millis): ListedVictim[] {
     );
     const isWhole = gangState?.disruption === "gang" && around <= 0 && status !== "held";
     let share: number;
-    // A held place runs nothing. NaN tells `lostWorkOf` to price it separately.
     if (status === "held") share = Number.NaN;
     // A driver takes its whole job with it. But the job shrinks as its tasks end, while this entry
     // is kept. So only the driver's own share is stored.

@@ -125,7 +125,6 @@ export class OtherPreemptors {
    * after the searching demand come first.
    *
    * @param admits  adds a demand to the sum; false if the demand does not count
-   * @param isDone  true once the sum is large enough
    */
   private visitWaiting(admits: (other: Demand) => boolean, isDone: () => boolean): void {
     const { app, asks, first } = baseOf(this.demand);
@@ -180,11 +179,9 @@ export class OtherPreemptors {
     const { view, rules } = this.victims;
     const isEntitled =
       isGuaranteedAgainst(other, from) ||
-      // Evictions for a fair share pause while the budget of lost work is used up.
       (budgetRefilledAt(leaf) <= view.now &&
         rules.fairShares?.staysWithin(topOfBranch(leaf, from), other.total) === true);
     if (!isEntitled) return false;
-    // `highest` is minus infinity if the victim's queue is out of the demand's reach.
     const key = `${priority} ${leaf.path} ${from.path}`;
     const highest =
       this.highestPriorities.get(key) ??

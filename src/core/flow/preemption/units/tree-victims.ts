@@ -17,7 +17,10 @@ export class TreeVictims {
     private readonly isCandidate: (member: MemberEntry) => boolean,
   ) {}
 
-  /** Undefined for a held place, and for a member that is in no tree. */
+  /**
+   * Finds what a tree would lose with a member. Undefined for a held place, and for a member that
+   * is in no tree.
+   */
   findLoss({ app, shape, status }: MemberEntry): TreeLoss | undefined {
     const tree = app.gangState?.tree;
     const group = status === "held" ? undefined : tree?.find(shape.taskGroupName);

@@ -8,7 +8,7 @@ import type { Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import type { VictimCost } from "../../../policy/victim-order/unit-order.js";
 
-/** What is evicted together: a task, a member that its gang can lose, or a whole gang. */
+/** A unit whose eviction a rule allows. */
 export interface VictimUnit {
   readonly app: ApplicationEntry;
   readonly members: readonly MemberEntry[];

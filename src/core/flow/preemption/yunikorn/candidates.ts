@@ -48,7 +48,6 @@ export class Candidates {
     return this.gangsLast(members.sort((a, b) => byPreemptionCost(a.shape, b.shape)));
   }
 
-  /** The candidates on all nodes. */
   get everywhere(): Iterable<MemberEntry> {
     const lists = Array.from(this.victimQueues.keys(), (leaf) => leafVictimsOf(leaf).members);
     return this.gangsLast(merged(lists, (a, b) => byPreemptionCost(a.shape, b.shape)));
@@ -86,10 +85,6 @@ export class Candidates {
     return false;
   }
 
-  /**
-   * Whether a member is in a victim queue, has a priority within the ask's reach, is evictable, and
-   * holds a resource type that the ask requests.
-   */
   private mayEvict(member: MemberEntry): boolean {
     const { app, shape, size } = member;
     const highest = this.victimQueues.get(app.queue);
@@ -102,7 +97,6 @@ export class Candidates {
   }
 }
 
-/** A leaf's victim candidates, built on first use. */
 function leafVictimsOf(leaf: QueueEntry): LeafVictims<MemberEntry, NodeEntry> {
   if (leaf.leafVictims !== null) return leaf.leafVictims;
   leaf.leafVictims = new LeafVictims();

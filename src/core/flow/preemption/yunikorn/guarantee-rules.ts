@@ -45,7 +45,10 @@ export class GuaranteeRules {
     );
   }
 
-  /** Whether a victim's queue is above its guarantee. */
+  /**
+   * Whether a victim's queue is above its guarantee and, with `keepsGuarantees`, would not fall
+   * below it without the victim.
+   */
   mayEvict(victim: MemberEntry): boolean {
     const { queue, partition } = victim.app;
     if (!this.isOver(queue)) return false;

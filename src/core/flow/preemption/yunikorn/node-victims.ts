@@ -45,7 +45,6 @@ function costOf(victims: readonly MemberEntry[]): number {
   return victims.length + costWeight * cost;
 }
 
-/** Whether a node is large enough for an ask and not reserved for another. */
 function isOpenTo(ask: MemberEntry, node: NodeEntry): boolean {
   if (!node.schedulable || !couldHold(node, ask.size)) return false;
   for (const other of node.claims) if (other !== ask) return false;

@@ -47,7 +47,6 @@ export function planPreemption(
   );
 }
 
-/** Plans the victims, and checks them against the limits on the rate of evictions. */
 function planWithinLimits(
   view: View,
   rules: GuaranteeRules,
@@ -61,7 +60,6 @@ function planWithinLimits(
   if (typeof plan === "string") return candidates.isAnyTooYoung ? "later" : plan;
   const when = whenEvictable(view, plan.victims);
   if (when === "now") return plan;
-  // "never" means that there are more victims than a limit allows at any time.
   return when === "later" ? "later" : "short";
 }
 
@@ -131,12 +129,10 @@ function findQuotaVictims(
   return victims;
 }
 
-/** Whether the ask fits below the maximum of its leaf and of every ancestor. */
 function hasHeadroom({ ask: { size }, path }: GuaranteeRules): boolean {
   return size.types.every((type, i) => (size.amounts[i] ?? 0) <= leastHeadroom(path, type));
 }
 
-/** The smallest headroom of some queues in one resource type; infinite if none limits it. */
 function leastHeadroom(queues: readonly QueueEntry[], type: number): number {
   return queues.reduce(
     (least, queue) => Math.min(least, headroomAt(queue, type)),
@@ -159,7 +155,6 @@ export function victimsForAsk(
   return shortfall === undefined ? "no-help" : planPreemption(view, ask, shortfall);
 }
 
-/** Whether an ask fits the limits of its user and group. One that exceeds them does not preempt. */
 function isWithinUserLimits({ app, size }: MemberEntry): boolean {
   return app.scopes.every(
     (scope) =>

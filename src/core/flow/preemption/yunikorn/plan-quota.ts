@@ -39,7 +39,6 @@ function usedIn({ allocated, preempting }: QueueEntry, type: number): number {
   return (allocated[type] ?? 0) - (preempting[type] ?? 0);
 }
 
-/** A queue's usage above its guarantee. */
 function unguaranteed(queue: QueueEntry, type: number): number {
   return Math.max(0, usedIn(queue, type) - (queue.guaranteed?.[type] ?? 0));
 }

@@ -21,7 +21,6 @@ export function pickVictims(leaf: QueueEntry, amount: QuotaAmounts): readonly Me
   });
 }
 
-/** The evictable allocations of a leaf that hold a type to be freed, in the order of eviction. */
 function candidatesIn(leaf: QueueEntry, amount: QuotaAmounts): readonly MemberEntry[] {
   return [...leaf.applications]
     .flatMap(({ members }) => [...members.values()])

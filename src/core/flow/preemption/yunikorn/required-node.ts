@@ -30,7 +30,6 @@ export function victimsForRequiredNode(
 /**
  * Plans a minimal set of victims for a required-node ask; empty if enough is already terminating.
  *
- * @param mayEvict  filters the candidates; default: all on the node
  * @returns undefined if all candidates do not suffice
  */
 export function planOnNode(
@@ -52,17 +51,12 @@ export function planOnNode(
   });
 }
 
-/** The victim candidates, cheapest first. */
 function candidatesOn(node: NodeEntry, ask: MemberEntry): readonly MemberEntry[] {
   return [...node.members]
     .filter((member) => mayBeEvicted(member) && member.shape.priority <= ask.shape.priority)
     .sort(victimOrder(node));
 }
 
-/**
- * Ordinary allocations go first, then those without `allowPreemptSelf`, then originators. Ties go
- * to the lowest priority, the newest, the smallest and the key.
- */
 function victimOrder({ total }: NodeEntry): Order<MemberEntry> {
   const shares = ({ size }: MemberEntry) => {
     const amounts: Amounts = [];
