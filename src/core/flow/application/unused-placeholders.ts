@@ -13,7 +13,7 @@ import type { View } from "../../ledger/view.js";
 /** Takes unused placeholders out of the minimums, and puts back the members that ask after all. */
 export function reconcilePostponed({ now }: View, app: ApplicationEntry, gang: GangState): void {
   if (app.submission.gang !== undefined || !gang.keepsMinimum) return;
-  // The timer itself ends with the last placeholder.
+  // The timer ends with the last placeholder, so a member's run time must show the timeout too.
   const hasRunTooLong = (member: MemberEntry): boolean =>
     isLive(member) && member.placedAt + app.submission.placeholderTimeoutMs <= now;
   const isLate = (): boolean => app.life.timedOut || [...app.members.values()].some(hasRunTooLong);

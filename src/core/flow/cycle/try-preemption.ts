@@ -65,12 +65,11 @@ export function tryPreemption(
     failed.push(ask);
     retriesUnprompted ||= eviction === "later";
     view.attemptsLeft -= costOfRecordedFailure;
-    // A failure that matters to later searches is recorded first, whatever the budget. Recording it
-    // may free a node. An unprompted retry also counts as a change, which makes preemptors that
-    // failed earlier due again, and those may go before the remaining ones.
+    // Stop and record now, whatever the budget, if that may free a node, or if an unprompted retry
+    // makes earlier failures due again, which may go before the rest.
     const makesOthersDue = retriesUnprompted && preemptionQueue.changedAt < view.now;
     if (makesOthersDue || mayFreeNode(ask)) break;
-    // Before a start, `threatsTo` already limits the searches to a few.
+    // Before a start, the budget does not apply; `maxEarlyPreemptors` bounds the searches.
     if (next === undefined && isOutOfBudget(view, partition)) break;
   }
   return failed.length === 0
@@ -78,7 +77,7 @@ export function tryPreemption(
     : { kind: "postponeSearch", asks: failed, retriesUnprompted };
 }
 
-/** Yields the due preemptors of other jobs that could evict `next`. It reads only the first few. */
+/** Yields the due preemptors of other jobs that could evict `next`. */
 function* threatsTo(next: Demand, due: Iterable<MemberEntry>): Generator<MemberEntry> {
   let read = 0;
   for (const ask of due) {

@@ -88,7 +88,9 @@ export function blockSubgang(
 ): void {
   blockAskClass(partition, askClass, first);
   for (const failure of others) waitAt(partition, askClass, failure);
-  // Another state of the nodes leads a cut-off search elsewhere, and lifted amounts were not real.
+  // In two cases, any change may help. A search that ran out of trials may take another path once
+  // the nodes differ. And a preemptor's other choices were tried with its nominations lifted, so
+  // the amounts in their failures cannot be waited for exactly.
   if (isExhausted || (others.length > 0 && first.at === "victims"))
     waitAt(partition, askClass, { at: "victims", on: null });
 }

@@ -23,7 +23,6 @@ import type { SchedulerState } from "../../model/state.js";
 import { nodeFilterOf } from "../member/node-filter.js";
 import { tallyRefusals } from "../member/tally-refusals.js";
 
-/** The last argument of `block.emit`, which says whether the ask is blocked now. */
 const blockHasBegun = true;
 const blockHasEnded = false;
 
@@ -54,7 +53,6 @@ export function emitUnblockedEvent(view: View, ask: MemberEntry): void {
 /**
  * Emits the events for asks that became unblocked, blocked or filtered out during a call.
  *
- * @param tracker  the result of `trackBlockedAsks`
  * @param before  the state at the start of the call
  */
 export function emitWaitingEvents(view: View, tracker: BlockTracker, before: SchedulerState): void {
@@ -103,7 +101,6 @@ function reportBlocked(
   }
 }
 
-/** Chooses the representatives of some leaf queues again, and returns the old and the new ones. */
 function refreshTracked(
   tracker: BlockTracker,
   partitions: readonly PartitionEntry[],
@@ -206,10 +203,6 @@ function isDue({ shape }: MemberEntry, before: SchedulerState, now: Millis): boo
   return shape.arrival > before.sequence || periodAt(now) > periodAt(before.now);
 }
 
-/**
- * Emits an event that counts the nodes for each reason of the node filter. It does so only if some
- * nodes have room for the ask, and the filter refuses all of those.
- */
 function emitRefusalEvents(view: View, ask: MemberEntry): void {
   const { nodeIndex } = ask.app.partition;
   if (!nodeIndex.holds(ask.size, 1)) return;

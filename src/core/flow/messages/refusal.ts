@@ -13,7 +13,6 @@ export function refusal(code: RejectionCode, detail: string): Refusal {
   return { code, detail: `${detail.slice(0, longestDetail)}...` };
 }
 
-/** The length, in characters, at which the detail of a rejection is cut off. */
 const longestDetail = 2000;
 
 /** A request's partition name, with the default applied. */

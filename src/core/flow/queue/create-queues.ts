@@ -23,7 +23,6 @@ export function nearestQueue(partition: PartitionEntry, path: string): QueueEntr
  * Creates the missing dynamic parents and leaf of a path. The recovery queue ignores templates and
  * caps, because running work must be accepted.
  *
- * @param nearest  the deepest existing queue on the path
  * @param path  a path of valid queue names
  */
 export function createQueues(
@@ -43,7 +42,6 @@ export function createQueues(
   return addQueue(partition, dynamicLeaf(path, template));
 }
 
-/** Why no queue can be created below this one, or undefined. */
 function refuseBelow(
   nearest: QueueEntry,
   path: string,

@@ -28,7 +28,7 @@ export class Duplicates {
     const app = findPartition(view, request.partitionName)?.applications.get(request.applicationID);
     if (app === undefined) return false;
     if (request.kind === "allocation") {
-      // It runs, so it must be counted. But it is not the member that has its key.
+      // An allocation runs, so it must be counted, unless it would resize another job's member.
       const known = app.members.get(request.allocationKey)?.size.resources;
       return kinds.get(app) === "other job" && !!known && !isSame(known, request.resourcePerAlloc);
     }
@@ -56,7 +56,7 @@ function isSameJob(app: ApplicationEntry, request: AddApplication): boolean {
     return false;
   if (textOf(gang) !== textOf(submission.gang)) return false;
   if (!gang || !gangState) return isSame(placeholderAsk, submission.placeholderAsk);
-  // Members within `minResources` raise a minimum.
+  // A minimum may exceed the declared one, because members within `minResources` raise it.
   const isKept = ({ name, minMember }: GangTaskGroup): boolean =>
     gangState.minimumOf(name) >= minMember;
   return gangState.isDeclaredTree ? gangState.isAsDeclared : gang.taskGroups.every(isKept);

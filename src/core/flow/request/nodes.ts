@@ -1,5 +1,4 @@
-// Applies the requests in which the shim creates, updates, drains or removes a node. Every request
-// is checked before anything changes.
+// Every node request is checked before anything changes.
 //
 // Only a creation is answered, with an acceptance or a rejection. Any other request that is
 // invalid, or changes nothing, is listed as ignored in the response, except that an unknown action
@@ -42,7 +41,7 @@ import { partitionFor, stopped } from "./partition-for.js";
 import { recoverAll, refuseAll } from "./recovery.js";
 import { applyWindows, endPlacesAndNominations, refuseWindows } from "./windows.js";
 
-/** Applies one node request, according to its action. */
+/** Creates, updates, drains or removes a node. */
 export function applyNode(view: View, request: NodeRequest): void {
   const { action } = request;
   if (action === "CREATE" || action === "CREATE_DRAIN") return createNode(view, request);
@@ -56,7 +55,6 @@ export function applyNode(view: View, request: NodeRequest): void {
     case "DRAIN_NODE":
     case "DRAIN_TO_SCHEDULABLE":
       return setSchedulable(view, partition, node, request);
-    // The first spelling is YuniKorn's.
     case "DECOMISSION":
     case "DECOMMISSION":
       return decommission(view, partition, node);
@@ -103,7 +101,6 @@ export function acceptNode(view: View, partition: PartitionEntry, request: NodeR
   recoverAll(view, partition, node, existingAllocations);
 }
 
-/** Returns the first reason for which a new node is rejected; undefined if it is valid. */
 function refuseNode(
   view: View,
   partition: PartitionEntry,
@@ -144,7 +141,7 @@ function updateNode(
   const hasNewWindows =
     windows !== undefined && !isSameData(keepWindows(windows, view.now), node.windows);
   const isResized = !isSame(node.capacity, total);
-  // Undefined: the attributes stay. Profiles that follow YuniKorn ignore those of an update.
+  // Undefined: the attributes stay.
   const attributes = partition.choices.updatesAttributes
     ? findNewAttributes(node, request)
     : undefined;

@@ -53,7 +53,6 @@ function refuseOne(
   return refuseExisting(app, existing);
 }
 
-/** A reason that names the allocation it is about. */
 function about({ applicationID, allocationKey }: ExistingAllocation, why: Refusal): Refusal {
   return refusal(why.code, `allocation ${allocationKey} of ${applicationID}: ${why.detail}`);
 }

@@ -45,8 +45,8 @@ export function replaceGang(
   moves: Moves,
 ): void {
   const { gangState: old, partition, submission: before } = app;
-  // True if the application has a declaration neither before nor after, such as a gang that
-  // consists only of placeholders. It then keeps its gang state.
+  // An application that stays undeclared, such as a gang of only placeholders, keeps its gang
+  // state.
   const staysUndeclared = (app.submission.gang ?? submission.gang) === undefined;
   const isRegrouped =
     moves.size > 0 || topologyTextOf(app.submission.gang) !== topologyTextOf(submission.gang);
@@ -54,7 +54,6 @@ export function replaceGang(
   // that one still applies.
   const formerlyNeeded = old?.formerMinimum ?? listNeeded(app);
   endSplitReplacements(moves);
-  // The declaration is withdrawn, so the application no longer waits or degrades as a gang.
   if (submission.gang === undefined && !staysUndeclared) {
     cancelGangWait(app);
     endDegradation(app);
@@ -141,13 +140,11 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState, before: Su
     const isLowered =
       gang.minimumOf(name) < Math.min(old.minimumOf(name), declared ?? Number.POSITIVE_INFINITY);
     if (!isLowered) continue;
-    // The group keeps one place for each member that it lacks.
     const lacking = Math.max(0, -gang.surplusOf(name));
     releaseHeldPlaces(view, places.slice(lacking));
   }
 }
 
-/** The keys of the running members that the gang's minimum needs, which is all but its surplus. */
 function listNeeded({ gangState: gang, members }: ApplicationEntry): readonly string[] {
   if (gang === null) return [];
   const surplus = new Set(new GangLosses().listSurplus(gang));

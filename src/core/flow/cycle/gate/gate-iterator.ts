@@ -33,7 +33,9 @@ export class GateIterator {
     return this.next.item === undefined || this.admission.first !== undefined;
   }
 
-  /** Tries one gang per class, up to `rival`. It stays at a gang on which the caller stops. */
+  /**
+   * Tries one gang per class, up to `rival`. If the caller stops at a gang, it is tried again next.
+   */
   *before(rival: AskSet | undefined): Generator<readonly [AskSet, Decision | Failure]> {
     const { next, leaf } = this;
     for (; next.item !== undefined && !this.isDone; next.step()) {
@@ -54,8 +56,8 @@ export class GateIterator {
   }
 
   /**
-   * What blocks each of all the gangs, up to the first that can start. The first gang of a class
-   * may block later ones. From its second on, a class has one result until a new class is tried.
+   * What blocks each gang, up to the first that can start. The first gang of a class may block
+   * later ones. The failure of its second is reused for the rest, until a new class is tried.
    */
   findFailures(gangs: readonly AskSet[]): ReadonlyMap<ApplicationEntry, Failure> {
     const failures = new Map<ApplicationEntry, Failure>();
@@ -91,7 +93,6 @@ function* gangsInOrder(
   yield* others;
 }
 
-/** Removes and yields the gangs that precede `rival`. */
 function* takeBefore(
   rival: AskSet,
   askSets: OrderedList<AskSet>,

@@ -15,7 +15,6 @@ export class SubgangFailures {
   /** The failures by parent group, and then by the key that equal siblings share. */
   private byParent: Map<GroupNode, Map<string, NoChoice>> | undefined;
 
-  /** Returns what `tryAnyChoice` would, but reuses the failure of an equal sibling. */
   tryStart(view: View, first: Demand): Decision | NoChoice {
     const { app, subgang } = first;
     if (
