@@ -66,9 +66,7 @@ export class AgentSession {
   private isEnding = false;
   private readonly heartbeats = new AbortController();
   private readonly done = Promise.withResolvers<void>();
-  /** The write of the latest heartbeat. */
   private lastBeat: Promise<void> | undefined;
-  /** The timer of `watchLease`. */
   private expiry: NodeJS.Timeout | undefined;
 
   private constructor(
@@ -92,7 +90,7 @@ export class AgentSession {
   }
 
   /**
-   * Connects, registers the machine, and starts the heartbeats. Rejects if that fails.
+   * Opens a session, or rejects if it cannot connect and register.
    *
    * @param previous  the address of the last session, which may not have reported its end
    */
@@ -126,7 +124,6 @@ export class AgentSession {
     }
     session.watchLease();
     void session.sendHeartbeats();
-    // Likewise report the end of earlier agent processes on this machine that were killed.
     retirePredecessors(database, registration).catch(database.report);
     return session;
   }
@@ -160,7 +157,6 @@ export class AgentSession {
     this.done.resolve();
   }
 
-  /** Answers a request of the scheduler. An ending session does nothing for it. */
   private handle(request: AgentRequest): unknown {
     const { members, settings } = this;
     const handlers: Handlers<AgentRequest, AgentReplies> = {
@@ -205,7 +201,6 @@ export class AgentSession {
       this.expiry = setTimeout(() => this.watchLease(), this.lease.remainingMs);
   }
 
-  /** Ends the session as "expired" and warns the user, unless it is ending already. */
   private expire(why: string): void {
     if (this.isEnding) return;
     void this.end("expired", why);
@@ -213,16 +208,13 @@ export class AgentSession {
     this.settings.warn(`machine ${name} stops its members and will join again: ${why}`);
   }
 
-  /**
-   * Sends heartbeats until `heartbeats` is aborted. They are negative while the session is ending,
-   * which tells the scheduler to place nothing more here.
-   */
   private async sendHeartbeats(): Promise<void> {
     const { signal } = this.heartbeats;
     const { intervalMs } = this.settings;
     for (let count = 1; !signal.aborted; count++) {
       const sentAt = monotonicNow();
       // The write is not awaited, so that one statement that hangs does not cost the lease.
+      // A negative count tells the scheduler to place nothing more here.
       this.lastBeat = this.beat(this.isEnding ? -count : count).then(
         () => this.lease.renew(sentAt),
         (error) => {
@@ -234,7 +226,6 @@ export class AgentSession {
     }
   }
 
-  /** Writes one heartbeat into a registration, by default that of this session. */
   private beat(heartbeat: Heartbeat, address = this.address): Promise<void> {
     return this.database.machines.updateJobProgress(address, heartbeat);
   }

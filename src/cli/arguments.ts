@@ -47,23 +47,20 @@ const readers = {
 
 type Readers = typeof readers;
 
-/** A parsed command line. */
+/** What `main` runs: one subcommand with its arguments, or a request for help or the version. */
 export type Command =
   | InfoRequest
   | ({ readonly kind: "pool" } & PoolArguments)
   | { [Kind in keyof Readers]: { readonly kind: Kind } & ReturnType<Readers[Kind]> }[keyof Readers];
 
-/** The arguments of `simulate`. */
+/** The arguments of `simulate`, and of `report` if its file is a workload. */
 export interface SimulateArguments extends RunSpec {
   readonly origin: Origin;
   readonly json: boolean;
-  /** The path of the trace, if any. */
   readonly trace: string | undefined;
-  /** The path of the HTML report, if any. */
   readonly report: string | undefined;
-  /** The path of the per-job CSV, if any. */
   readonly csv?: string;
-  /** The path of the result file for `compare --from`, if any. */
+  /** The result file for `compare --from`. */
   readonly out: string | undefined;
   /** Whether outputs may replace any existing file. */
   readonly force: boolean;
@@ -89,13 +86,11 @@ export interface ValidateArguments {
 export interface KubernetesArguments extends LogSettings {
   /** Default: as for `kubectl`, or the pod's service account. */
   readonly kubeconfig: string | undefined;
-  /** The `schedulerName` of the pods to schedule, and the name of the Lease. Default "ganger". */
+  /** The `schedulerName` of the pods to schedule, and the name of the Lease. */
   readonly schedulerName: string;
-  /** Further values of `schedulerName` whose pods are scheduled too. */
   readonly additionalSchedulerNames?: readonly string[];
   /** The namespace of the queue ConfigMap and the Lease. Default: from the kubeconfig. */
   readonly namespace: string | undefined;
-  /** Default `fit`. */
   readonly startGate: "quota" | "fit";
   /**
    * Set if the scheduler asks an autoscaler for the nodes of whole gangs. `timeoutMs` limits how
@@ -107,7 +102,7 @@ export interface KubernetesArguments extends LogSettings {
    * undefined means 30 minutes.
    */
   readonly podStartTimeoutMs: number | undefined;
-  /** Whether to avoid nodes on which pods fail to start. Default true. */
+  /** Whether to avoid nodes on which pods fail to start. */
   readonly nodeRefusals: boolean;
   /**
    * The image of the pods that hold capacity for missing gang members. Default: the pause image.
@@ -115,7 +110,7 @@ export interface KubernetesArguments extends LogSettings {
   readonly placeholderImage: string | undefined;
   /** Whether equal application IDs in different namespaces are one application. */
   readonly sharedApplicationIDs: boolean;
-  /** Where /healthz, /readyz and /metrics are served. Default 127.0.0.1:9180. */
+  /** Where /healthz, /readyz and /metrics are served. */
   readonly listen: { readonly address: string; readonly port: number };
   /**
    * Where the scheduler's calls are recorded, and the size above which the oldest records are
@@ -192,7 +187,6 @@ function autoscalingOf(
   throw new UsageError(`--scale-up-timeout must be at least 1s, not '${timeout}'`);
 }
 
-/** Parses `--pod-start-timeout`: 0 for "off" or a zero duration, and undefined if it is absent. */
 function podStartTimeoutOf(text: string | undefined): number | undefined {
   const timeoutMs = text === "off" ? 0 : durationOption("pod-start-timeout", text);
   if (!timeoutMs || timeoutMs >= 1000) return timeoutMs;
@@ -232,8 +226,8 @@ function validateArguments({ positionals: files, flags }: Options): ValidateArgu
 }
 
 /**
- * Converts the options of `report`. Its file is either a recording of a real scheduler, or a
- * workload to simulate first. Only reading it will tell, so this function prepares for both.
+ * Prepares for both a recording of a real scheduler and a workload to simulate first, because only
+ * reading the file will tell which it is.
  */
 function reportArguments(options: Options): ReportArguments {
   const [file = ""] = options.positionals;
@@ -262,7 +256,6 @@ function simulateArguments({ positionals, flags, texts }: Options): SimulateArgu
   };
 }
 
-/** Parses `--seed`. Undefined if it is absent, so that the workload's own seed applies. */
 function seedOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   // Any other text becomes NaN, which fails the comparison below.

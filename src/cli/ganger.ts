@@ -13,7 +13,7 @@ export type Runners = {
   ) => number | Promise<number>;
 };
 
-/** Runners that import their command on first use, since loading all would dominate a short run. */
+/** Each command is imported on first use, since loading all would dominate a short run. */
 const lazyRunners: Runners = {
   simulate: async (args, io) => (await import("./simulate.js")).runSimulation(args, io),
   compare: async (args, io) => (await import("./compare.js")).runComparison(args, io),

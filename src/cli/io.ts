@@ -1,7 +1,7 @@
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
 
-/** The output streams and clock of a command. */
+/** What a command uses of its process, so that tests can replace it. */
 export interface Io {
   readonly stdout: { write(text: string): unknown; readonly isTTY?: boolean };
   readonly stderr: { write(text: string): unknown; readonly isTTY?: boolean };
@@ -9,7 +9,7 @@ export interface Io {
   now(): Millis;
 }
 
-/** The exit codes of all commands. */
+/** The exit codes, which the help in program.ts describes to the user. */
 export const exitCodes = Object.freeze({
   ok: 0,
   /** A job did not finish, or a check failed. */
@@ -22,7 +22,6 @@ export const exitCodes = Object.freeze({
 export class CommandError extends Error {
   readonly exitCode: number = exitCodes.usage;
 
-  /** Prints the message, which is one line. */
   print(io: Io): void {
     printError(io, this.message);
   }
@@ -40,7 +39,7 @@ export function printError(io: Io, message: string): number {
   return exitCodes.usage;
 }
 
-/** Writes each warning as one line on stderr. */
+/** Prints warnings, which leave the exit code as it is. */
 export function warn(io: Io, warnings: Iterable<string>): void {
   for (const warning of warnings) io.stderr.write(`ganger: warning: ${escapeControls(warning)}\n`);
 }

@@ -4,7 +4,7 @@ export class UsageError extends Error {}
 /** The values of the options that take one, by long name. */
 export type OptionValues = ReadonlyMap<string, string>;
 
-/** The options and positional arguments of one command. */
+/** One command's arguments as text, before their values are checked. */
 export interface Options {
   /** The boolean options that were given. */
   readonly flags: ReadonlySet<string>;

@@ -2,16 +2,14 @@ import { type Command, CommanderError, type Option } from "commander";
 import { type Options, UsageError } from "./options.js";
 import { createProgram } from "./program.js";
 
-/** A command line, split into the command and its unparsed arguments. */
 interface CommandLine {
   /** The first positional argument, and after `pool` also the second. */
   readonly name: string | undefined;
-  /** Undefined if there is no command of that name. */
   readonly command: Command | undefined;
   readonly rest: readonly string[];
 }
 
-/** A command, or a one-line usage error. */
+/** The outcome of parsing. An error's `message` points the user to `--help`. */
 export type ArgumentsRead<Parsed> =
   | { readonly ok: true; readonly command: Parsed }
   | { readonly ok: false; readonly message: string };
@@ -36,7 +34,7 @@ export function readCommand<Parsed>(
   }
 }
 
-/** Finds the command. Its options may precede its name, which commander alone does not allow. */
+/** Finds the command even if its options precede its name, which commander does not allow. */
 export function findCommand(
   args: readonly string[],
   { commands }: Command = createProgram(),

@@ -9,7 +9,7 @@ export interface PlaygroundArguments {
   readonly force: boolean;
 }
 
-/** Writes the playground's page and returns the exit code. */
+/** Copies the playground's prebuilt page to `out`. */
 export function runPlayground({ out, force }: PlaygroundArguments, io: Io): number {
   const page = readText(new URL("../playground/index.html", import.meta.url));
   if (!page.ok) return printError(io, page.message);

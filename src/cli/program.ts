@@ -1,9 +1,9 @@
 // Declares the subcommands and options of `ganger` with the library commander. `--help`, the parser
 // and docs/reference/cli.md all derive from these declarations.
 //
-// This file holds only names and help texts. No command has an action, and no option has a default
-// here: arguments.ts checks the values and fills in the defaults that the texts mention. The
-// commands of `ganger pool` are in pool/program.ts.
+// No command has an action, and no option has a default here: arguments.ts checks the values and
+// fills in the defaults that the texts mention. The commands of `ganger pool` are in
+// pool/program.ts.
 
 import { Command, Option } from "commander";
 import { addPoolCommand } from "./pool/program.js";
@@ -71,7 +71,6 @@ Example file (paths are relative to it):
 
 const force = "let outputs replace any file, not only earlier output of the same kind";
 
-/** The help of the options that select a time in a recording. */
 const time =
   "an offset from the start (2h30m) or a timestamp (2026-01-31T08:30:00Z) (default: the end)";
 
@@ -147,7 +146,6 @@ function addQueryCommands(program: Command): void {
   for (const command of [explain, whatIf, entitlement]) addSourceOptions(command);
 }
 
-/** Adds the options that tell a query where to read the cluster's state. */
 function addSourceOptions(command: Command): void {
   command
     .optionsGroup("Cluster (exported files, a live cluster or a saved state):")
@@ -165,7 +163,6 @@ function addSourceOptions(command: Command): void {
     .option("--at <time>", `with --state: ${time}`);
 }
 
-/** Adds `test` and `validate`, which check a queue configuration before it is deployed. */
 function addCheckCommands(program: Command): void {
   program
     .command("test")
@@ -237,7 +234,6 @@ function addSizeCommand(program: Command): void {
   addWorkloadOptions(size);
 }
 
-/** Adds the options of a single simulation, which `simulate` and `report` share. */
 function addRunOptions(command: Command): void {
   command
     .optionsGroup("Simulation:")
@@ -256,7 +252,6 @@ function addRunOptions(command: Command): void {
   addWorkloadOptions(command);
 }
 
-/** Adds the options that say how to read a job log or manifests, for all commands that simulate. */
 function addWorkloadOptions(command: Command): void {
   command
     .optionsGroup("Job logs and manifests:")
@@ -275,7 +270,6 @@ function addWorkloadOptions(command: Command): void {
     .option("--until <time>", "count only jobs submitted before this date or offset");
 }
 
-/** Adds `report` and `replay`, which read what a scheduler has recorded. */
 function addRecordingCommands(program: Command): void {
   const report = program
     .command("report")

@@ -11,13 +11,13 @@ import { builtInCallbacks } from "./input/recording.js";
 import { statusesOf } from "./query/context.js";
 import { renderStatus } from "./query/render-status.js";
 
-/** An effect and the time of its call. */
+/** One line of a replay's output. */
 export interface TimedEffect {
   readonly at: Millis;
   readonly effect: Effect;
 }
 
-/** A summary of a state. */
+/** What `replay` prints of the final state. */
 export interface Overview {
   /** The time of the last call. */
   readonly now: Millis;
@@ -27,7 +27,7 @@ export interface Overview {
   readonly waiting: readonly ApplicationStatus[];
 }
 
-/** Counts nodes and applications, and lists the pending applications. */
+/** Sums up a state. `recorded` adds the pod names and pending reasons of a Kubernetes recording. */
 export function overviewOf(state: SchedulerState, recorded?: RecordedCluster): Overview {
   const host = recorded?.host ?? builtInCallbacks();
   const apps = state.partitions.flatMap(({ applications }) => [...applications.rows()]);

@@ -9,7 +9,6 @@ export interface CompareArguments {
   readonly origin: Origin;
   readonly source: Runs | { readonly from: string };
   readonly json: boolean;
-  /** The path of the HTML page, if any. */
   readonly report: string | undefined;
   /** Whether outputs may replace any existing file. */
   readonly force: boolean;
@@ -20,18 +19,17 @@ export interface Runs {
   readonly workload: WorkloadArguments;
   /** The settings to compare: at least two, of which the first is the baseline. */
   readonly settings: readonly RunSettings[];
-  /** The number of seeds, counted from 1. Default 10. */
+  /** The number of seeds, counted from 1. */
   readonly seeds: number;
   /** The number of parallel runs. Default: one per processor. */
   readonly threads: number | undefined;
-  /** The path of the per-job CSV, if any. */
   readonly csv: string | undefined;
 
   /** Whether compared runs use the workload as it is, without perturbing it. */
   readonly exact: boolean;
 }
 
-/** Parses the arguments of `compare`. */
+/** Parses the options and settings, or throws a `UsageError`. */
 export function compareArguments(options: Options): CompareArguments {
   const { positionals: settings, flags, texts } = options;
   const output = {
@@ -62,13 +60,12 @@ export function compareArguments(options: Options): CompareArguments {
   return { source: runs, origin, ...output };
 }
 
-/** `--queues` applies to the settings that name no queue file. */
 function withQueues(own: RunSettings, queues: string | undefined): RunSettings {
   if (queues === undefined || own.queues !== undefined) return own;
   return settingsFrom(new Map(Object.entries({ set: own.text, queues })));
 }
 
-/** Parses an option that is a count from 1 to 9999. Undefined if it is absent. */
+/** Parses an option that is a count from 1 to 9999. */
 export function numberOf(option: string, texts: OptionValues): number | undefined {
   const text = texts.get(option);
   return text === undefined ? undefined : countOf(text, `--${option}`);

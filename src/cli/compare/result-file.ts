@@ -55,7 +55,6 @@ function listResults(folder: string): string[] {
 
 const header = z.object({ format: z.literal(format), version: z.int() });
 
-/** Returns the result, or an error message. */
 function readResult(file: string): RunResult | string {
   const read = readText(file);
   if (!read.ok) return read.message;

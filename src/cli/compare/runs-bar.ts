@@ -39,7 +39,6 @@ export class RunsBar {
     this.line.show(`[${bar}] ${renderPercent(part)}, ${done} of ${this.runs} runs${rest}`);
   }
 
-  /** Erases the bar. */
   clear(): void {
     this.line.clear();
   }

@@ -11,7 +11,7 @@ import { openOutput, writing } from "../output/output-file.js";
 import { measureRun } from "./execute-run.js";
 import { encodeResult } from "./result-file.js";
 
-/** Runs `simulate --out` and returns the exit code. */
+/** Runs `simulate --out`, which saves one result for `compare --from`. */
 export function writeRun(path: string, spec: SimulateArguments, io: Io): number {
   const { text } = spec.settings;
   if (spec.seed === undefined) {

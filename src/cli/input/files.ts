@@ -18,7 +18,7 @@ const reasons: ReadonlyMap<string, string> = new Map([
   ["Z_DATA_ERROR", "the gzip data is damaged"],
 ]);
 
-/** Reads the first `length` bytes of a file, or fewer if it is shorter. */
+/** Reads up to `length` bytes. */
 export function readStart(path: string | URL, length: number): Buffer {
   const descriptor = openSync(path, "r");
   try {

@@ -26,7 +26,7 @@ import { expectLoaded, type LoadError, loadQueues } from "./load-queues.js";
 import { streamText } from "./read-text.js";
 import type { SchedulerNames } from "./scheduler-names.js";
 
-/** The queues and objects of a cluster, or an error. */
+/** The input of `buildCluster`, from exported files or a live cluster. */
 export type ClusterRead =
   | {
       readonly ok: true;
@@ -41,7 +41,7 @@ export type ClusterRead =
     }
   | LoadError;
 
-/** An offline cluster, and the warnings about its input. */
+/** The result of `buildCluster`. */
 export interface LoadedCluster {
   readonly cluster: OfflineCluster;
   readonly warnings: readonly string[];
@@ -139,11 +139,7 @@ export function loadObjects(file: string): ObjectsRead {
   }
 }
 
-/**
- * Collects the chunks of a file, and parses the whole text. As soon as JSON proves to be long, the
- * chunks so far and the remaining ones go to the streaming parser instead. YAML is never streamed,
- * so it has a size limit.
- */
+/** Parses the chunks of a file. Only JSON can be streamed, so YAML has a size limit. */
 function parseObjects(chunks: Generator<string, void>): ObjectsRead {
   let text = "";
   let isJson: boolean | undefined;
@@ -165,13 +161,11 @@ function parseObjects(chunks: Generator<string, void>): ObjectsRead {
   return readObjects(text);
 }
 
-/** Reads an export. `command` is the kubectl command that makes it, for the error message. */
 function loadExport(file: string, command: string): ObjectsRead {
   const loaded = loadObjects(file);
   return loaded.ok ? loaded : withAdvice(loaded, file, command);
 }
 
-/** If the error is about a missing file, adds the kubectl command that exports that file. */
 function withAdvice<FileError extends LoadError>(
   error: FileError,
   file: string,

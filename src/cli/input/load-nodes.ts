@@ -6,7 +6,7 @@ import { isOpenbNodes, readOpenbNodes } from "../../sim/logs/openb-nodes.js";
 import { isSlurmConf, readSlurmConf } from "../../sim/logs/slurm/slurm-conf.js";
 import { exists, readInclude, readText } from "./input-files.js";
 
-/** The nodes of a simulated cluster, or an error in one line. */
+/** The cluster of a simulation, as `--nodes` gives it. */
 export type NodesLoaded =
   ({ readonly ok: true } & ClusterPlan) | { readonly ok: false; readonly message: string };
 

@@ -10,7 +10,6 @@ export interface ReplayCheck {
   difference: Difference | null;
   /** The first difference that refused nodes, volumes or devices may explain. */
   excusedDifference: Difference | null;
-  /** The number of calls that were replayed. */
   calls: number;
   /**
    * How many calls gave their recorded effects. In each file, the comparison ends at a difference.

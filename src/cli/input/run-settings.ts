@@ -60,7 +60,6 @@ type Setting = (value: string, name: string) => Omit<RunSettings, "text">;
 const quotaModes = ["fixed", "shared", "scaled", "observed"] as const;
 const profiles: readonly ProfileName[] = ["classic", "modern", "batch"];
 
-/** The parser of each setting, by the key that the user writes. */
 const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["queues", (queues) => ({ queues })],
   ["profile", (word, name) => ({ profile: choiceOf(name, profiles, word) })],
@@ -102,10 +101,7 @@ export function settingsFrom(texts: OptionValues): RunSettings {
   return { text, ...parseAll(text, [...(isPlain ? [] : assignmentsIn(set)), ...fromOptions]) };
 }
 
-/**
- * Parses `none`, `required:LEVEL`, `preferred:LEVEL`, or the last two joined by a comma. For
- * example, `required:rack` gives `{ required: "rack" }`.
- */
+/** Parses a text such as `required:rack` into `{ required: "rack" }`. */
 function topologyOf(text: string): TopologyRequest {
   if (text === "none") return {};
   if (/^(required:[^,:]+(,preferred:[^,:]+)?|preferred:[^,:]+(,required:[^,:]+)?)$/.test(text)) {
@@ -114,7 +110,6 @@ function topologyOf(text: string): TopologyRequest {
   throw new UsageError(`topology must be none, required:LEVEL or preferred:LEVEL, not '${text}'`);
 }
 
-/** Parses the value of `checkpoint`. */
 function intervalOf(text: string): Millis {
   if (text === "none") return 0;
   const intervalMs = parseDuration(text) ?? 0;
@@ -122,7 +117,6 @@ function intervalOf(text: string): Millis {
   throw new UsageError(`checkpoint must be none or a positive duration such as 30m, not '${text}'`);
 }
 
-/** Parses the value of `load`. */
 function factorOf(text: string): number {
   const factor = Number(text);
   if (factor >= 0.01 && factor <= 100) return factor;
@@ -150,11 +144,6 @@ function assignmentsIn(text: string): readonly Assignment[] {
   });
 }
 
-/**
- * Parses each assignment, and merges the fields. Throws if a key is unknown or repeated.
- *
- * @param text  all settings as written, for error messages
- */
 function parseAll(text: string, assignments: readonly Assignment[]): Omit<RunSettings, "text"> {
   const seen = new Set<string>();
   const found = assignments.map(({ key, value, name }) => {

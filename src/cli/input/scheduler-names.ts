@@ -2,7 +2,7 @@ import { UsageError } from "../options.js";
 
 /** The scheduler names of a command line or an expectations file. */
 export interface SchedulerNames {
-  /** The first name. Undefined if none is given. */
+  /** The first name. */
   readonly schedulerName: string | undefined;
   readonly additionalSchedulerNames?: readonly string[];
 }

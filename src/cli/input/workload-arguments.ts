@@ -21,7 +21,7 @@ export interface WorkloadArguments {
   readonly until?: Moment | undefined;
 }
 
-/** Reads the options of a workload. */
+/** Parses the options that all commands which simulate share. */
 export function workloadArguments(
   file: string | undefined,
   texts: OptionValues,

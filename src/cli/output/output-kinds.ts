@@ -1,4 +1,3 @@
-/** A kind of file that a command writes. */
 interface OutputFormat {
   /** What messages call it. */
   readonly name: string;
@@ -8,7 +7,7 @@ interface OutputFormat {
   readonly hint?: string;
 }
 
-/** The name of a kind of output. */
+/** A kind of file that a command writes. */
 export type OutputKind =
   "report" | "playground" | "trace" | "result" | "csv" | "junit" | "snapshot";
 

@@ -15,7 +15,6 @@ export class ProgressLine {
     this.line = new StatusLine(io);
   }
 
-  /** Updates the line, at most ten times a second. */
   show({ now: at, settled, jobs }: Progress): void {
     if (!this.line.isTerminal) return;
     const now = this.io.now();
@@ -25,7 +24,6 @@ export class ProgressLine {
     this.line.show(`${percent}  ${settled} of ${jobs} jobs done  at ${renderSpan(at)}`);
   }
 
-  /** Erases the line. */
   clear(): void {
     this.line.clear();
   }

@@ -12,14 +12,12 @@ export class StatusLine {
     return this.io.stderr.isTTY === true;
   }
 
-  /** Replaces the line. */
   show(text: string): void {
     if (!this.isTerminal) return;
     this.isShown = true;
     this.io.stderr.write(`${eraseLine}${text}`);
   }
 
-  /** Erases the line. */
   clear(): void {
     if (this.isShown) this.io.stderr.write(eraseLine);
     this.isShown = false;

@@ -62,7 +62,6 @@ export interface ExplainArguments {
 /** The arguments of `test`, which checks that manifests start, wait or are rejected as expected. */
 export interface TestArguments {
   readonly file: string;
-  /** The path of the JUnit file, if any. */
   readonly junit: string | undefined;
   /** Whether outputs may replace any existing file. */
   readonly force: boolean;
@@ -89,7 +88,7 @@ export interface EntitlementArguments {
   readonly source: Source;
   /** The queue's path, such as "root.lab". */
   readonly queue: string;
-  /** The user whose limits to list, if any. */
+  /** The user whose limits to list. */
   readonly user: string | undefined;
   readonly json: boolean;
 }
@@ -117,7 +116,7 @@ export interface WhatIfArguments {
   readonly window: WindowOption | undefined;
   /** An application to end. */
   readonly end: string | undefined;
-  /** How long to simulate after the change. Default: one minute. */
+  /** How long to simulate after the change. */
   readonly span: Millis;
   readonly json: boolean;
 }
@@ -133,7 +132,6 @@ interface WindowOption {
   readonly evict: boolean;
 }
 
-/** The options that describe a change. At least one is required. */
 const whatIfOptions = ["job", "new-queues", "add-nodes", "remove-node", "end", "window"] as const;
 
 /** Parses the arguments of `what-if`. */
@@ -172,17 +170,12 @@ function windowOf(text: string | undefined): WindowOption | undefined {
   throw new UsageError(`--window must be NODES=FROM..TO, such as n1,n2=4h..6h, not '${text}'`);
 }
 
-/** The options that select the source of a query: for files, a live cluster and a saved state. */
 const sourceOptions = [
   ...["nodes", "pods", "queues", "scheduler-name"],
   ...["kubeconfig", "namespace"],
   ...["state", "at"],
 ] as const;
 
-/**
- * Chooses the source: `--state`, else `--kubeconfig`, else exported files. Throws if an option is
- * given that belongs only to another source.
- */
 function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
   const sharing = flags.has("shared-application-ids") && { sharedApplicationIDs: true };
   const names = schedulerNamesOption(texts.get("scheduler-name"));
@@ -220,10 +213,7 @@ function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
 }
 
 /**
- * Throws if one of `sourceOptions` is given that is not `allowed`. `--state` itself is exempt,
- * because it selects the source whenever it is given.
- *
- * @param source  what the error message calls the chosen source
+ * Rejects the options of other sources. `--state` is exempt, because it always selects the source.
  */
 function rejectOtherOptions(texts: OptionValues, source: string, allowed: readonly string[]): void {
   const other = sourceOptions.find(
@@ -232,7 +222,7 @@ function rejectOtherOptions(texts: OptionValues, source: string, allowed: readon
   if (other !== undefined) throw new UsageError(`--${other} cannot be used with ${source}`);
 }
 
-/** Parses a duration such as 1h30m; undefined if `text` is. `option` has no leading dashes. */
+/** Parses a duration such as 1h30m. `option` has no leading dashes. */
 export function durationOption(option: string, text: string | undefined): Millis | undefined {
   if (text === undefined) return undefined;
   const span = parseDuration(text);
@@ -240,7 +230,7 @@ export function durationOption(option: string, text: string | undefined): Millis
   throw new UsageError(`--${option} must be a duration such as 90s or 1h30m, not '${text}'`);
 }
 
-/** Parses an offset such as 1h30m, or a timestamp; undefined if `text` is. */
+/** Parses an offset such as 1h30m, or a timestamp. */
 export function timeOption(option: string, text: string | undefined): Moment | undefined {
   if (text === undefined) return undefined;
   const moment = parseMoment(text);

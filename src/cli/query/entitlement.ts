@@ -16,7 +16,7 @@ import type { EntitlementArguments } from "./arguments.js";
 import type { QueryContext } from "./context.js";
 import { runQuery } from "./run-query.js";
 
-/** Runs `entitlement` and returns the exit code. */
+/** Prints a queue's quota and usage, and what it lends or borrows. */
 export function runEntitlement(query: EntitlementArguments, io: Io): number | Promise<number> {
   return runQuery(query, io, answer);
 }

@@ -24,7 +24,7 @@ import {
 } from "./render-status.js";
 import { runQuery } from "./run-query.js";
 
-/** Runs `explain` and returns the exit code. */
+/** Runs `explain`. */
 export function runExplain(query: ExplainArguments, io: Io): number | Promise<number> {
   return runQuery(query, io, answer);
 }
@@ -62,7 +62,6 @@ function explainJob(
   return explainAll(context, matching, query, io);
 }
 
-/** Prints each of these applications in full. Only one that waits gets an explanation. */
 function explainAll(
   context: QueryContext,
   statuses: readonly ApplicationStatus[],
@@ -105,10 +104,6 @@ function withStarts(
   return statuses.map((status) => ({ ...status, ...startOf(status.applicationID) }));
 }
 
-/**
- * Lists the applications that are not fully running, and ends with the counts of running and
- * pending ones. For a cluster without pods of this scheduler, it gives advice instead.
- */
 function overview(
   { cluster }: QueryContext,
   statuses: readonly StatusWithStart[],
@@ -131,10 +126,6 @@ function overview(
   ];
 }
 
-/**
- * The error for a name that matches no active application: why that is so, if known, or else the
- * first five applications that are pending.
- */
 function renderNotFound(
   context: QueryContext,
   statuses: readonly ApplicationStatus[],
@@ -147,10 +138,7 @@ function renderNotFound(
   return explainAbsence(context, name) ?? `there is no application or pod ${quote(name)}; ${rest}`;
 }
 
-/**
- * Says why a known name has no active application: the application has finished or was rejected, or
- * the pod has ended or belongs to another scheduler. Undefined if the name is unknown.
- */
+/** Says why a known name has no active application. Undefined if the name is unknown. */
 function explainAbsence({ state, cluster }: QueryContext, name: string): string | undefined {
   const records = state.partitions.flatMap(({ finished, rejected }) => [
     ...finished.rows(),

@@ -11,7 +11,7 @@ import { count, quote, renderDuration, renderSome } from "../../query/render-amo
 import { renderExplanation } from "../../query/render-explanation.js";
 import type { StartTimes } from "./find-start.js";
 
-/** An application's status with its estimated start. */
+/** What `explain` lists for each application. */
 export interface StatusWithStart extends ApplicationStatus, StartTimes {}
 
 /** An application's status with its explanation, which is null unless it is pending. */

@@ -12,7 +12,7 @@ import type { QueryContext } from "./context.js";
 import { readProposal } from "./proposal.js";
 import { runQuery } from "./run-query.js";
 
-/** Runs `what-if` and returns the exit code. */
+/** Prints which applications a change would start, delay or evict. */
 export function runWhatIf(query: WhatIfArguments, io: Io): number | Promise<number> {
   return runQuery(query, io, answer);
 }

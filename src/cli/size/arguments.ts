@@ -24,7 +24,7 @@ export interface SizeArguments {
   readonly target: Target;
   /** The nodes to add: a type such as `gpu=8`, or a node's name. Undefined: `size` chooses. */
   readonly node: string | undefined;
-  /** The number of runs that confirm the answer. Default 5. */
+  /** The number of runs that confirm the answer. */
   readonly seeds: number;
   /** The number of parallel runs. Default: one per processor. */
   readonly threads: number | undefined;
@@ -35,7 +35,7 @@ export interface SizeArguments {
   readonly force: boolean;
 }
 
-/** Parses the arguments of `size`. */
+/** Parses the options, of which `--target` is required. */
 export function sizeArguments({ positionals, flags, texts }: Options): SizeArguments {
   const text = texts.get("target") ?? "";
   const [, name = "", duration = ""] = /^([^=]*)=(.*)$/.exec(text) ?? [];

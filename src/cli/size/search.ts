@@ -19,7 +19,7 @@ import type { Target } from "./arguments.js";
 
 /** The sizes to search, and how to try one. */
 export interface SizeRange {
-  /** The number of nodes that the cluster has now. The search starts there. */
+  /** The number of nodes that the cluster has now. */
   readonly present: number;
   readonly least: number;
   readonly most: number;
@@ -50,11 +50,11 @@ export interface Point {
   readonly mainCause: MainCause | undefined;
 }
 
-/** The result of a search. */
+/** The answer at one load, with the evidence for it. */
 export interface Sizing {
   /** The smallest size that meets the target; null if none does. */
   readonly nodes: number | null;
-  /** The sizes that were tried, ascending, and whether each meets the target. */
+  /** The sizes that were tried, ascending. */
   readonly curve: readonly (Point & { readonly meets: boolean })[];
   /** With seed 1: a size that meets the target, and a larger one that misses it. */
   readonly notMonotonic?: { readonly meets: number; readonly misses: number };
@@ -66,7 +66,7 @@ export interface Sizing {
  */
 const neighbours = [-3, -2, -1, 1];
 
-/** Finds the fewest nodes that meet the target: first with seed 1, then nearby with all seeds. */
+/** Finds the fewest nodes that meet the target. */
 export async function findSize(range: SizeRange, target: Target, seeds: number): Promise<Sizing> {
   // A first step of `present` nodes doubles the cluster.
   const single = new Search(range, target, 1, 0);
@@ -90,7 +90,6 @@ export async function findSize(range: SizeRange, target: Target, seeds: number):
 
 /** One search, in which each size is judged by the mean over a fixed number of seeds. */
 class Search {
-  /** The sizes tried so far, by number of nodes. */
   private readonly points = new Map<number, Point>();
 
   /**
@@ -133,7 +132,6 @@ class Search {
     return high;
   }
 
-  /** Simulates a size, records the outcome, and returns whether it meets the target. */
   async meets(nodes: number): Promise<boolean> {
     const runs = await this.range.measure(nodes, this.seeds);
     const point = pointOf(nodes, runs, this.target);
@@ -169,9 +167,9 @@ class Search {
         meanOver(now, undoneOf) === meanOver(oldRuns, undoneOf) &&
         (nodes - least >= widest || !mayLackNodes);
       if (gainsNothing || nodes === most) {
-        // More nodes will not finish the undone jobs, which may exceed a quota, so from now on that
-        // many are tolerated. That requires that some job has started (`wait` is null if none has),
-        // or a cluster that runs nothing would meet the target.
+        // More nodes will not finish the undone jobs, which may exceed a quota. Tolerating them
+        // requires that some job has started (`wait` is null if none has), or a cluster that runs
+        // nothing would meet the target.
         if (now.some(({ wait }) => wait !== null)) this.tolerated = meanOver(now, undoneOf);
         return (await this.meets(nodes)) ? nodes : null;
       }
@@ -190,7 +188,6 @@ class Search {
   }
 }
 
-/** Sums up the runs of one size: for all jobs, or with `perQueue` for the worst queue. */
 function pointOf(nodes: number, runs: readonly Metrics[], target: Target): Point {
   // The target's statistic, such as p95, for one queue or without `path` for all jobs. If a run has
   // no separate figure for the delay, its wait stands in.
@@ -201,7 +198,6 @@ function pointOf(nodes: number, runs: readonly Metrics[], target: Target): Point
     });
   const all = runs.flatMap(({ queues = [] }) => queues);
   const paths = new Set(all.map(({ queue }) => queue));
-  // The queue with the worst statistic. Without `perQueue` it is undefined, which means all jobs.
   const [queue] = target.perQueue ? [...paths].sort((a, b) => statisticOf(b) - statisticOf(a)) : [];
   const interruptedMs = Math.round(statisticOf(queue) - statisticOf(queue, "wait"));
   return {
