@@ -14,17 +14,14 @@ export class DueTimers {
     return first;
   }
 
-  /** The timer of one kind that fires next; undefined if none is armed. */
   firstOf(kind: TimerKind): Timer | undefined {
     return this.byKind.get(kind)?.first;
   }
 
-  /** Adds a timer that has been armed. */
   insert(timer: Timer): void {
     this.byKind.getOrInsertComputed(timer.kind, () => new OrderedList(firingOrder)).insert(timer);
   }
 
-  /** Removes an armed timer. */
   remove(timer: Timer): void {
     this.byKind.get(timer.kind)?.remove(timer);
   }

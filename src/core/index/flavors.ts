@@ -82,7 +82,6 @@ export class Flavors {
     return this.resources.get(type) ?? type;
   }
 
-  /** Whether a type is a charge such as `gpu@fast`, and not a real resource. */
   isCharge(type: number): boolean {
     return !this.isEmpty && this.resources.has(type);
   }
@@ -126,7 +125,6 @@ export class Flavors {
    *
    * A size without a flavor resource is returned as it is.
    *
-   * @param flavor  undefined while none is chosen
    * @param accepted  the flavors that the member accepts; absent: all
    */
   sizeIn(size: Size, flavor: string | undefined, accepted?: readonly string[]): Size {
@@ -171,7 +169,7 @@ export class Flavors {
 
   /**
    * Converts a quota to an array by type number, in which a type that the quota does not name is
-   * undefined. Null, for no quota, stays null.
+   * undefined.
    */
   quotaOf(quota: Quota | null): (number | undefined)[] | null {
     if (quota === null) return null;
@@ -186,7 +184,6 @@ export class Flavors {
    */
   guaranteeOf(quota: Quota | null): Guarantee {
     const guaranteed = this.quotaOf(quota);
-    // Both stay one object unless a flavor is named. `isGuaranteedByFlavor` relies on that.
     let summedGuarantee = guaranteed;
     for (const [resource, charges] of this.charges) {
       if (!guaranteed || charges.every((charge) => guaranteed[charge] === undefined)) continue;
@@ -202,7 +199,6 @@ export class Flavors {
     return { guaranteed, summedGuarantee };
   }
 
-  /** Copies an array by type number, with `none` in place of the amount of each charge. */
   withoutCharges<Amount>(amounts: readonly Amount[], none: Amount): Amount[] {
     return amounts.map((amount, type) => (this.isCharge(type) ? none : amount));
   }
@@ -214,7 +210,8 @@ export interface Guarantee {
   guaranteed: QuotaAmounts | null;
   /**
    * The guarantee with the flavors of each resource added up, against which fair shares are
-   * measured. It is the same object as `guaranteed` if that names no flavor.
+   * measured. It is the same object as `guaranteed` if that names no flavor, and
+   * `isGuaranteedByFlavor` relies on that.
    */
   summedGuarantee: QuotaAmounts | null;
 }

@@ -18,7 +18,7 @@ export function takeIndex(state: SchedulerState): Index | undefined {
   return index;
 }
 
-/** Returns a state's cached index, if it has one, and leaves it in the cache. */
+/** Returns a state's cached index, and leaves it in the cache. */
 export function peekIndex(state: SchedulerState): Index | undefined {
   return indexes.get(state);
 }

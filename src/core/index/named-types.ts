@@ -17,7 +17,6 @@ export class NamedTypes {
     return (this.uses[type] ?? 0) > 0;
   }
 
-  /** Increments or decrements the counts of these types. */
   count(types: readonly number[], one: 1 | -1): void {
     for (const type of types) {
       while (this.uses.length <= type) this.uses.push(0);

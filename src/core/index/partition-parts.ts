@@ -26,7 +26,6 @@ export interface PartitionSettings {
 
 /** What counts against the profile's caps on queues and resource types. */
 export interface PartitionCapUsage {
-  /** The number of dynamic queues. */
   dynamicQueues: number;
   /** The resource types in node weights and configured quotas. */
   readonly configuredTypes: NamedTypes;

@@ -4,10 +4,7 @@ import type { SchedulerState } from "../model/state.js";
 import type { PartitionEntry } from "./entries.js";
 import type { BlockTracker } from "./waiting/block-tracker.js";
 
-/**
- * The mutable, linked cache of a state, with an entry for each row. It is passed on from call to
- * call. A call changes entries and marks them dirty, and its commit rebuilds their rows.
- */
+/** The index of a state. It is passed on from call to call. */
 export interface Index {
   readonly names: TypeNames;
   /** The number of resource types and the sequence number when it was built. */

@@ -2,7 +2,7 @@ import { askOrder } from "../../policy/ask-order.js";
 import type { AskSet, MemberEntry, QueueEntry } from "../entries.js";
 import type { AskClassOf } from "./active-list.js";
 
-/** The ask sets of one leaf that fail for the same reasons. */
+/** `AskClassOf` with the index's own type of ask set. */
 export type AskClass = AskClassOf<AskSet>;
 
 /**
@@ -31,7 +31,6 @@ export function markActive(queue: QueueEntry, stage: Stage): void {
   markActive(parent, stage);
 }
 
-/** Whether there is anything to try at a queue or below it. */
 function hasActiveAsks(queue: QueueEntry, stage: Stage): boolean {
   const { askClasses, below } = queue[stage];
   return askClasses.size > 0 || below.size > 0 || (stage === "placement" && queue.gate.isOpen);

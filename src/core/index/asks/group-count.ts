@@ -21,7 +21,6 @@ export class GroupCount {
   /** The pending real asks. */
   readonly asks = new Set<MemberEntry>();
 
-  /** Created on first use. */
   private ranks: readonly [real: FreeRanks, placeholder: FreeRanks] | null = null;
 
   constructor(
@@ -29,13 +28,11 @@ export class GroupCount {
     public minimum: number,
   ) {}
 
-  /** The ranks in use among the group's placeholders, or among its real members. */
   ranksOf(placeholder: boolean): FreeRanks {
     this.ranks ??= [new FreeRanks(), new FreeRanks()];
     return this.ranks[placeholder ? 1 : 0];
   }
 
-  /** How many live members it lacks for its minimum. */
   get missing(): number {
     return Math.max(0, this.minimum - this.live);
   }

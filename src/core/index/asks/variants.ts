@@ -1,8 +1,7 @@
-// A pending ask has no flavor yet, so its demand cannot be checked against quotas or nodes. This
-// file builds one variant of the demand per flavor instead. For example, an ask for 2 GPUs that
-// accepts `fast` and `slow` has one variant with 2 `gpu@fast`, and one with 2 `gpu@slow`. The
-// stand-ins have these charges in their sizes. The scheduler tries the variants, and applies its
-// decision to the real asks.
+// A pending ask has no flavor yet, so its demand cannot be checked against quotas or nodes. Its
+// variants are checked instead. For example, an ask for 2 GPUs that accepts `fast` and `slow` has
+// one variant with 2 `gpu@fast`, and one with 2 `gpu@slow`. The stand-ins have these charges in
+// their sizes. The scheduler tries the variants, and applies its decision to the real asks.
 //
 // All members of a gang take the same flavor, with one exception. A member that accepts exactly one
 // flavor always takes that, its *own flavor* (`ownFlavorOf`), whatever the rest of its gang takes.
@@ -14,10 +13,7 @@ import { noFlavor } from "../flavors.js";
 import { newMember } from "../new-entries.js";
 import { type Demand, demandOfAsk, demandOfGang, totalOf, withRemainder } from "./demand.js";
 
-/**
- * Whether a demand has yet to get a flavor: it is no variant, and needs a resource that has
- * flavors.
- */
+/** Whether a demand has yet to get a flavor. */
 export function needsFlavor({ app, base, sizes, remainder }: Demand): boolean {
   const { flavors } = app.partition;
   if (flavors.isEmpty || base !== undefined) return false;
@@ -45,8 +41,6 @@ export function originalOf(ask: MemberEntry): MemberEntry {
 export function variantsOf(demand: Demand): readonly Demand[] {
   if (!needsFlavor(demand)) return [demand];
   const { accepted, hasOnlyOwnFlavors } = choicesOf(demand);
-  // A gang that already runs on `fast` nodes must add its next members there too, so `fixed` is
-  // `["fast"]`. Asks that all have their own flavor are exempt.
   const fixed = hasOnlyOwnFlavors ? [] : fixedFlavorsOf(demand.app);
   const allowed = fixed.length === 0 ? accepted : accepted.filter((name) => fixed.includes(name));
   return (allowed.length > 0 ? allowed : [noFlavor]).map((name) => variantIn(demand, name));
@@ -70,8 +64,7 @@ export function variantIn(demand: Demand, flavor: string | undefined): Demand {
 export function fixedFlavorsOf({ gangState, heldPlaces }: ApplicationEntry): string[] {
   if (gangState === null) return [];
   const fixed = [...(gangState.flavors?.keys() ?? [])];
-  // A held place binds the gang too, if it is for the remainder or for a member that shares the
-  // gang's flavor.
+  // A held place binds the gang too.
   for (const [{ size, shape }, { purpose }] of heldPlaces ?? [])
     if (size.flavor !== undefined && (purpose === "remainder" || ownFlavorOf(shape) === undefined))
       fixed.push(size.flavor);
@@ -89,15 +82,10 @@ export interface FlavorChoices {
    * matter.
    */
   readonly hasOnlyOwnFlavors: boolean;
-  /** The variants that have been built so far, by flavor. */
   readonly variants: Map<string, Demand>;
 }
 
-/**
- * Finds the flavors that a demand accepts, in order of preference, and caches them on the demand.
- */
 function choicesOf(demand: Demand): FlavorChoices {
-  // A demand that was copied with `...` still has the cache of its original, which does not count.
   if (demand.choices?.demand === demand) return demand.choices;
   const { names } = demand.app.partition.flavors;
   // Only a size that needs a resource with flavors has `requested`, so a driver without GPUs has no
@@ -120,7 +108,6 @@ function choicesOf(demand: Demand): FlavorChoices {
   return demand.choices;
 }
 
-/** Builds the variant of a demand in a flavor, by replacing each ask with its stand-in. */
 function newVariant(base: Demand, flavor: string): Demand {
   const { app, subgang, remainder } = base;
   if (!base.isGang)

@@ -1,4 +1,4 @@
-/** A cursor over a list. */
+/** An iterator whose current item can be read without advancing. */
 export class Cursor<Item> {
   /** The current item; undefined at the end. */
   item: Item | undefined;
@@ -9,7 +9,6 @@ export class Cursor<Item> {
     this.step();
   }
 
-  /** Advances to the next item. */
   step(): void {
     const { done, value } = this.rest.next();
     this.item = done === true ? undefined : value;

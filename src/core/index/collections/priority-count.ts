@@ -9,7 +9,6 @@ export class PriorityCount {
   /** The counts of the others. Most applications have one priority, and so need no map. */
   private lower: Map<number, number> | null = null;
 
-  /** Counts one more. */
   add(priority: number): void {
     if (priority === this.highest) this.highestCount += 1;
     else if (priority < this.highest) this.addLower(priority, 1);
@@ -20,7 +19,6 @@ export class PriorityCount {
     }
   }
 
-  /** Counts one less. */
   remove(priority: number): void {
     if (priority !== this.highest) this.addLower(priority, -1);
     else if (this.highestCount > 1) this.highestCount -= 1;

@@ -1,6 +1,6 @@
 import type { Node } from "../../model/node/node.js";
 
-/** The nodes that share the values of some attributes: a rack, a block, or the whole partition. */
+/** A domain, with its parts, which are created on first use. */
 export class DomainOf<N extends Pick<Node, "attributes"> & { readonly ordinal: number }> {
   private readonly children = new Map<string, ReadonlyMap<string | undefined, DomainOf<N>>>();
   private readonly byLevel = new Map<string, readonly DomainOf<N>[]>();

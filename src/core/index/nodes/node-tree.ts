@@ -16,7 +16,7 @@
 // that is searched often is therefore *marked*: it gets one bit, which is set in each of its items
 // and in each subtree that has one. A search skips a subtree without that bit.
 
-/** Stands for the bit of a subset that is not marked. A search with it skips no item. */
+/** Stands for the bit of a subset that is not marked. */
 const noMark = 0;
 
 /** For tests: the items of a subtree, and its stored maxima (`best`). */
@@ -25,12 +25,12 @@ export interface Subtree<T> {
   readonly best: readonly number[];
 }
 
-/** Some of the items, such as the nodes that a filter accepts. Its contents must never change. */
+/** A subset of the items. Its contents must never change. */
 export interface Subset<T> {
   has(item: T): boolean;
 }
 
-/** A balanced tree of items ordered by (score, id), with a search for the first sufficient row. */
+/** The search tree behind `NodeIndex`. */
 export class NodeTree<T extends { readonly id: string }> {
   /**
    * The item in each slot; undefined in a free one. The following arrays are indexed by slot too.
@@ -65,7 +65,6 @@ export class NodeTree<T extends { readonly id: string }> {
 
   private columns: number;
   private root = 0;
-  /** The slots of removed items, for reuse. */
   private readonly freeSlots: number[] = [];
 
   /** @param columns  how long a row is, at least 1; it can grow */
@@ -251,7 +250,6 @@ export class NodeTree<T extends { readonly id: string }> {
     return after === 0 || !this.isBefore(after, score, id);
   }
 
-  /** True when the item in `slot` goes before (score, id). */
   private isBefore(slot: number, score: number, id: string): boolean {
     const own = this.scores[slot] ?? 0;
     if (own !== score) return own < score;
@@ -306,8 +304,8 @@ export class NodeTree<T extends { readonly id: string }> {
     const after = this.next[slot] ?? 0;
     if (this.left[slot] === 0 || this.right[slot] === 0) this.takeOut(slot);
     else {
-      // The slot has two children. The next item in order then has no left child, so it is easy to
-      // take out, and it moves into the place of the slot.
+      // The next item in order has no left child, so it is easy to take out, and it moves into the
+      // place of the slot.
       this.takeOut(after);
       this.replaceWith(slot, after);
     }
@@ -348,7 +346,6 @@ export class NodeTree<T extends { readonly id: string }> {
   private rotateUp(slot: number): void {
     const above = this.parent[slot] ?? 0;
     const isLeft = this.left[above] === slot;
-    // `near` has the child links of the side on which the slot hangs, and `far` those of the other.
     const near = isLeft ? this.left : this.right;
     const far = isLeft ? this.right : this.left;
     const between = far[slot] ?? 0;
@@ -401,14 +398,11 @@ export class NodeTree<T extends { readonly id: string }> {
     const { heights } = this;
     const child = near[slot] ?? 0;
     const inner = far[child] ?? 0;
-    // `child` is the root of the high side. `inner` is its child towards the middle of the subtree,
-    // and `near[child]` the outer one. If the outer one is at least as high, one rotation is
-    // enough.
+    // `inner` is the grandchild towards the middle of the subtree, and `near[child]` the outer one.
     if ((heights[inner] ?? 0) <= (heights[near[child] ?? 0] ?? 0)) {
       this.rotateUp(child);
       return child;
     }
-    // The inner grandchild is the higher one, so it rises by two levels.
     this.rotateUp(inner);
     this.rotateUp(inner);
     return inner;
@@ -445,7 +439,6 @@ export class NodeTree<T extends { readonly id: string }> {
     return changed;
   }
 
-  /** Returns a slot that has never been used, and doubles the arrays if they are full. */
   private freshSlot(): number {
     const slot = this.items.length;
     this.items.push(undefined);
@@ -468,7 +461,6 @@ export class NodeTree<T extends { readonly id: string }> {
   }
 }
 
-/** How many slots the arrays have at first. */
 const firstCapacity = 16;
 /** How many subsets can be marked at once. Their bits must fit in a positive 32-bit integer. */
 const maxSubsets = 30;

@@ -37,7 +37,6 @@ interface SiteSource extends Pick<Site, "id" | "attributes"> {
   readonly members: Set<HostMember>;
 }
 
-/** A node of the index, with its view. */
 interface HostNode extends SiteSource {
   readonly site: NodeSite;
 }
@@ -49,7 +48,7 @@ interface HostPartition {
   sites: PartitionSites | null;
 }
 
-/** The site of a node. Its members are listed lazily. */
+/** The core's implementation of `Site`. */
 export class NodeSite implements Site {
   readonly id: NodeID;
   readonly attributes: Readonly<Record<string, string>>;
@@ -70,7 +69,6 @@ export class NodeSite implements Site {
     return this.list;
   }
 
-  /** Invalidates the member list. */
   renew(): void {
     this.list = null;
   }
@@ -80,9 +78,6 @@ const byArrival = ascending<AskedMember>(({ arrival }) => arrival);
 
 /** A partition's nodes as passed to host callbacks in one call. */
 export class PartitionSites implements Sites {
-  /**
-   * The sites whose members have changed since this object was created, in order and with repeats.
-   */
   readonly changed: Site[] = [];
   /** Whether it has been passed to the host. */
   isSeen = false;
@@ -101,7 +96,7 @@ export class PartitionSites implements Sites {
   ) {}
 
   /**
-   * Returns the object for the next call to the core. That is normally a new one, with no changes.
+   * Returns a new object for the next call to the core, with one exception.
    *
    * If no callback ran in this call, the host has not seen the changes, so this object stays in
    * use. But once it lists more changes than there are nodes, it is replaced all the same. The host
@@ -138,18 +133,18 @@ export function sitesOf(partition: HostPartition): Sites {
   return partition.sites;
 }
 
-/** Adds a member to a node's members. */
+/** Puts a member on a node, and lets the host see the change. */
 export function enterNode(member: PlacedMember, node: HostNode): void {
   node.members.add(member);
   markSiteChanged(member.app.partition, node);
 }
 
-/** Removes a member from a node's members. */
+/** Undoes `enterNode`. */
 export function leaveNode(member: PlacedMember, node: HostNode): void {
   if (node.members.delete(member)) markSiteChanged(member.app.partition, node);
 }
 
-/** Drops the cached member list of a node's site, and lists the site as changed for the host. */
+/** Lets the host see that a node's members have changed. */
 export function markSiteChanged({ sites }: HostPartition, { site }: HostNode): void {
   site.renew();
   sites?.changed.push(site);

@@ -8,7 +8,7 @@ import type { Millis } from "../../base/time.js";
 import { endOfWindow, type NodeWindow } from "../../model/node/window.js";
 import { isBelow } from "../../model/queue/tree.js";
 
-/** The time for which a pod needs its node. It may end exactly when a window starts. */
+/** A pod's span. It may end exactly when a window starts. */
 export interface Span {
   readonly from: Millis;
   readonly until: Millis;
@@ -16,7 +16,7 @@ export interface Span {
   readonly likelyUntil?: Millis | undefined;
 }
 
-/** The windows of a node; undefined: none. */
+/** The part of a node that this file reads. */
 export interface WindowedNode {
   windows: readonly NodeWindow[] | undefined;
 }
@@ -32,7 +32,6 @@ export function excludes(window: NodeWindow, leaf: string, span: Span): boolean 
   return (
     window.startAt < (window.evict ? likelyUntil : until) &&
     from < endOfWindow(window) &&
-    // A window without `queues` is closed to all.
     !window.queues?.some((path) => isBelow(leaf, path))
   );
 }
@@ -66,8 +65,8 @@ export class NodeWindows<N extends WindowedNode> {
     readonly queues: string[];
   } | null = null;
   /**
-   * The cache of `listClosings`; null after a change. It is valid for one array of nodes, and until
-   * the next window ends. Leaves for which the same windows are booked share a list.
+   * The cache of `listClosings`; null after a change. Leaves for which the same windows are booked
+   * share a list.
    */
   private closings: {
     readonly nodes: readonly N[];
@@ -107,8 +106,7 @@ export class NodeWindows<N extends WindowedNode> {
    * comes first. For a node that is closed now, the time is in the past.
    */
   listClosings(nodes: readonly N[], leaf: string, now: Millis): readonly Closing<N>[] {
-    // Start a new cache for another array of nodes, or once a window has ended, because the next
-    // closing of that window's node is then a later one.
+    // Once a window has ended, the next closing of its node is a later one.
     if (this.closings?.nodes !== nodes || now >= this.closings.expiresAt) {
       const [expiresAt = Number.POSITIVE_INFINITY] = this.listAfter(now, "ends");
       this.closings = { nodes, expiresAt, byBookings: new Map() };
@@ -162,7 +160,7 @@ export class NodeWindows<N extends WindowedNode> {
     const endAt = (i: number): Millis => ends[i] ?? Number.POSITIVE_INFINITY;
     // The run is `ends[first]` up to, but without, `ends[next]`.
     for (let first = 0, length = 1, trials = 0; first < ends.length; trials++) {
-      // The tests are used up. Try only the last end, although an earlier one might have fitted.
+      // Try only the last end, although an earlier one might have fitted.
       if (trials === maxTrials) first = ends.length - 1;
       const next = Math.min(first + length, ends.length);
       // Build the shared time. It begins at the last end of the run (12:00 in the example). It

@@ -52,7 +52,6 @@ export class DuePreemptors {
     return this.below(root, [...this.byLeaf.keys()]);
   }
 
-  /** Yields the listed asks of some leaves below a queue, in scheduling order. */
   private *below(queue: QueueEntry, leaves: readonly QueueEntry[]): Generator<MemberEntry> {
     if (leaves.length < 2) {
       for (const leaf of leaves) for (const { ask } of this.byLeaf.get(leaf) ?? []) yield ask;

@@ -15,7 +15,6 @@ export class LeafVictims<M extends Victim<N>, N extends IndexedNode> {
   readonly nodes = new OrderedList<N>(byNodeID);
   private readonly counts = new Map<N, number>();
 
-  /** Adds an allocation. */
   enter(member: M): void {
     this.members.insert(member);
     this.count(member, 1);

@@ -33,7 +33,6 @@ export interface Preemptor<M extends Preemptor<M>> {
   readonly claim: { readonly madeAt: Millis } | null;
   /** When it last sought victims and found none; null: never. */
   soughtAt: Millis | null;
-  /** Its preemptor set, if it may preempt. */
   preemptorSet: PreemptorSet<M> | null;
 }
 
@@ -42,7 +41,6 @@ export interface PreemptorRules<M> {
   mayPreempt(ask: M): boolean;
   /** Whether it is a *nominee*: it has preempted, and waits for its victims to stop. */
   isNominee(ask: M): boolean;
-  /** Whether its failed search is repeated in a round, rather than on its own timer. */
   retriesInRounds(ask: M): boolean;
   /** When it may first search. */
   entitledAt(ask: M): Millis;
@@ -57,11 +55,9 @@ export interface PreemptorRules<M> {
 export class PreemptorSet<M extends Preemptor<M>> {
   readonly asks: OrderedList<M>;
   first: M | undefined;
-  /** When the first ask may search. */
   entitledAt: Millis = 0;
   /** The arrival number of the first ask, which breaks ties. */
   arrival = 0;
-  /** When the first ask's last search failed; null if it has not searched. */
   soughtAt: Millis | null = null;
 
   constructor(
@@ -84,7 +80,6 @@ export class PreemptorSet<M extends Preemptor<M>> {
   }
 }
 
-/** An ask, and the time from which it may search. */
 interface DueSearch<M> {
   readonly at: Millis;
   readonly ask: M;
@@ -120,7 +115,6 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    * `takeChanges`. Null while there is no such cache.
    */
   changes: Changes<M> | null = null;
-  /** The asks that wait for their victims, the oldest claim first. */
   readonly nominees = new OrderedList<M>(
     (a, b) => (a.claim?.madeAt ?? 0) - (b.claim?.madeAt ?? 0) || a.shape.arrival - b.shape.arrival,
   );
@@ -204,13 +198,9 @@ export class PreemptionQueue<M extends Preemptor<M>> {
    * later. The retry interval is not checked here.
    */
   mayRetry({ soughtAt }: M, now: Millis): boolean {
-    // Times are whole milliseconds, so `<= now - 1` means "before now".
     return soughtAt !== null && soughtAt <= Math.min(this.changedAt, now - 1);
   }
 
-  /**
-   * Adds a pending ask to the nominees if it is one, and to its preemptor set if it may preempt.
-   */
   enter(ask: M): void {
     if (this.rules.isNominee(ask)) this.nominees.insert(ask);
     if (!this.rules.mayPreempt(ask)) return;
@@ -321,10 +311,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
       if (first !== undefined) yield { at: entitledAt, ask: first };
   }
 
-  /**
-   * The sets that have not searched yet, by the time at which they may. With `from`, the list
-   * starts at that set.
-   */
+  /** The sets that have not searched yet, by the time at which they may. */
   listFresh(from?: PreemptorSet<M> | null): Iterable<PreemptorSet<M>> {
     return from ? this.fresh.from(from) : this.fresh;
   }
@@ -370,7 +357,6 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).insert(preemptorSet);
   }
 
-  /** The list in which a set belongs, judging by its first ask. */
   private listOf({ first }: PreemptorSet<M>): OrderedList<PreemptorSet<M>> {
     if (first === undefined || first.soughtAt === null) return this.fresh;
     return this.rules.retriesInRounds(first) ? this.awaitingRound : this.awaitingRetry;

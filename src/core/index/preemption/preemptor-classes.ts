@@ -23,10 +23,7 @@ import type { PreemptorSet } from "./preemption-queue.js";
 /** The first ask of a preemptor set, with the keys by which it was sorted into its class. */
 export interface Classified {
   readonly ask: MemberEntry;
-  /**
-   * The key of its class. A set that cannot be compared has the ask itself as its key, and so is
-   * alone in its class.
-   */
+  /** The key of its class. A set that cannot be compared has the ask itself as its key. */
   readonly key: string | MemberEntry;
   /**
    * Its leaf queue, by which `list` skips all classes of a queue at once. Null means "never skip":
@@ -38,7 +35,7 @@ export interface Classified {
   readonly arrival: number;
 }
 
-/** Preemptor sets of one leaf with equal demands, priorities and limits, in the leaf's order. */
+/** The sets of one class, in the order of their leaf. */
 export type PreemptorClass = OrderedList<Classified>;
 
 /**
@@ -54,7 +51,6 @@ export class PreemptorClasses {
     ApplicationEntry,
     Map<PreemptorSet<MemberEntry>, Classified | null>
   >();
-  /** The applications whose sets must be classified again. */
   private readonly changed = new Set<ApplicationEntry>();
 
   /** Adds a set whose search has failed. */
@@ -63,7 +59,6 @@ export class PreemptorClasses {
     this.changed.add(set.app);
   }
 
-  /** Removes a set, if it was added. With its last set, the application is forgotten too. */
   delete(set: PreemptorSet<MemberEntry>): void {
     const sets = this.setsOf.get(set.app);
     this.takeOut(sets?.get(set) ?? null);
@@ -100,7 +95,6 @@ export class PreemptorClasses {
     return this.byKey.get(entry.key)?.from(entry) ?? [];
   }
 
-  /** Moves the sets of all marked applications to the classes where they now belong. */
   private classifyChanged(): void {
     for (const app of this.changed) {
       const sets = must(this.setsOf.get(app), "a marked application has sets");
@@ -120,10 +114,6 @@ export class PreemptorClasses {
     this.changed.clear();
   }
 
-  /**
-   * Removes an entry from its class, and deletes the class if it is then empty. Null, for a set
-   * that is not classified yet, does nothing.
-   */
   private takeOut(entry: Classified | null): void {
     if (entry === null) return;
     const list = this.byKey.get(entry.key);
@@ -136,7 +126,6 @@ export class PreemptorClasses {
   }
 }
 
-/** Computes the class key and the sort keys of a set's first ask. */
 function classify(ask: MemberEntry): Classified {
   const rank = must(ask.app.rank ?? undefined, "a pending application has a rank");
   const demand = findComparableDemand(ask);
@@ -145,10 +134,7 @@ function classify(ask: MemberEntry): Classified {
   return { ask, leaf, rank, arrival: ask.shape.arrival, key: demand ? keyOf(demand) : ask };
 }
 
-/**
- * Returns the demand for which an ask would search. Undefined if the ask cannot be compared,
- * because more than that demand decides whether its search succeeds.
- */
+/** Returns the demand for which an ask would search. Undefined if the ask cannot be compared. */
 function findComparableDemand(ask: MemberEntry): Demand | undefined {
   const { app, shape, claim } = ask;
   // An application that already has capacity starts from another position than an equal job without

@@ -44,7 +44,7 @@ export class VictimList {
   behindFence: ListedVictim[] | null = null;
   /** The different sizes of their units. */
   unitSizes: readonly (Sum | null)[] = [];
-  /** Null: a change may have reordered them. */
+  /** When `victims` was sorted; null: a change may have reordered them. */
   at: Millis | null = null;
   readonly byApplication = new Map<ApplicationEntry, readonly ListedVictim[]>();
   /** The applications whose victims are out of date. */

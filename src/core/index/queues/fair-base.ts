@@ -3,11 +3,7 @@ import type { PartitionEntry, QueueEntry } from "../entries.js";
 import { maxContinuousChildren } from "./usage-history.js";
 import { hasWeightedChildren, weightedShare } from "./weighted-share.js";
 
-/**
- * Recomputes every queue's fair base, against which its usage is measured where it has no
- * guarantee. For each type, that is the nearest maximum at or above the queue, or else the
- * cluster's capacity.
- */
+/** Recomputes every queue's fair base (`fairMax`). That of root is the cluster's capacity. */
 export function refreshFairBase(partition: PartitionEntry): void {
   if (partition.isAddingNodes) return;
   const cluster = partition.total.map((amount) => (amount === 0 ? undefined : amount));
@@ -44,7 +40,6 @@ export function refreshWeighting({ parent, settings }: QueueEntry): void {
   if (switchesOrder || excess === 0 || excess === 1) spread(parent, parent.fairMax);
 }
 
-/** Sets a queue's fair base, and recomputes the bases and shares of its subtree. */
 function spread(queue: QueueEntry, base: QuotaAmounts | null): void {
   queue.fairMax = base;
   queue.sharesByWeight = hasWeightedChildren(queue);
@@ -52,7 +47,7 @@ function spread(queue: QueueEntry, base: QuotaAmounts | null): void {
   for (const child of queue.children) spread(child, withOwn(base, child));
 }
 
-/** The parent's base, overridden by the queue's own maximums. A null base stays null. */
+/** The parent's base, overridden by the queue's own maximums. */
 function withOwn(
   base: QuotaAmounts | null,
   { max: own, flavors }: QueueEntry,

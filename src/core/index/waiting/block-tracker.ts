@@ -59,7 +59,6 @@ class Scale {
   }
 }
 
-/** A tracked ask and its marks. */
 interface TrackedAsk {
   readonly ask: MemberEntry;
   readonly marks: readonly Mark[];
@@ -74,7 +73,6 @@ export class BlockTracker {
   readonly blocked = new Set<string>();
   /** By leaf, the tracked ask for each key of equivalent asks. */
   private readonly trackedAsks = new Map<QueueEntry, ReadonlyMap<string, TrackedAsk>>();
-  /** By quota scope and resource, the tracked asks by how much they need. */
   private readonly scales = new WeakMap<QuotaScope, Map<BlockingResource, Scale>>();
   /**
    * The tracked asks by their phase: their creation time modulo `period`. An ask that was created
@@ -96,8 +94,6 @@ export class BlockTracker {
       for (const queue of dirty.queues) scopes.add(queue);
       for (const app of dirty.applications) for (const scope of app.scopes) scopes.add(scope);
     }
-    // A leaf that has not changed itself needs a check if the headroom of a shared quota has
-    // crossed the need of its ask.
     for (const scope of scopes) {
       for (const [resource, scale] of this.scales.get(scope) ?? []) {
         const old = scale.level;
@@ -150,7 +146,6 @@ export class BlockTracker {
     }
   }
 
-  /** Puts an ask on the scale of phases and on those of its quotas, and returns its marks. */
   private addMarks(ask: MemberEntry): readonly Mark[] {
     const { app, shape } = ask;
     // If the ask must start in one step with its gang, it needs headroom for the whole gang.
@@ -160,7 +155,6 @@ export class BlockTracker {
       // A change in the ask's own leaf causes a check anyway.
       if (scope === app.queue) continue;
       size.types.forEach((type, i) => {
-        // A type without a maximum cannot block the ask.
         if (!Number.isFinite(maximumAt(scope, type))) return;
         marks.push(this.scaleAt(scope, type).add(ask, size.amounts[i] ?? 0));
       });
@@ -171,7 +165,6 @@ export class BlockTracker {
     return marks;
   }
 
-  /** The scale for one resource of a quota scope. A new one starts at the present headroom. */
   private scaleAt(scope: QuotaScope, resource: BlockingResource): Scale {
     const scales = this.scales.getOrInsertComputed(scope, () => new Map());
     return scales.getOrInsertComputed(resource, () => new Scale(headroomAt(scope, resource)));

@@ -55,7 +55,6 @@ export class ReservationDeadlines<M extends DeadlineSubject<M>> {
   private readonly byTime = new Map<Millis, ReservationDeadline<M>>();
   private readonly inOrder = new OrderedList<ReservationDeadline<M>>(ascending(({ at }) => at));
 
-  /** Registers a pending ask's deadline, if it has one. */
   set(ask: M): void {
     const at = nextReservationDeadline(ask, ask.app.partition.profile);
     if (at === null) return;
@@ -67,7 +66,6 @@ export class ReservationDeadlines<M extends DeadlineSubject<M>> {
     this.inOrder.insert(deadline);
   }
 
-  /** Cancels an ask's deadline. */
   clear(ask: M): void {
     const { deadline } = ask;
     if (deadline === null) return;

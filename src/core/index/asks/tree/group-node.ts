@@ -5,9 +5,7 @@ import type { Demand } from "../demand.js";
 import { selectionOrder } from "../rank-order.js";
 
 /**
- * A task group of a tree, with its own members. The root stands for the gang, and has no members. A
- * group is a subgang, which starts in one step, if it must reach its minimum all at once and no
- * group around it must.
+ * A task group of a tree, with its own members. The root stands for the gang, and has no members.
  */
 export class GroupNode {
   readonly name: string;
@@ -56,7 +54,7 @@ export class GroupNode {
     parent?.children.push(this);
   }
 
-  /** How many of its children must be satisfied. Default: all. */
+  /** How many of its children must be satisfied. */
   get minGroups(): number {
     return this.declared.minGroups ?? this.children.length;
   }
@@ -91,7 +89,6 @@ export class GroupNode {
     return path;
   }
 
-  /** Its pending asks and those of its descendants, in no particular order. */
   listPending(): MemberEntry[] {
     return this.listSubtree().flatMap(({ pending }) => [...pending]);
   }

@@ -20,7 +20,6 @@ export type Choice = ReadonlyMap<GroupNode, number>;
 
 /** Chooses the asks that satisfy one subgang. */
 export class Chooser {
-  /** The subgang and its descendants, parents first. */
   readonly nodes: readonly GroupNode[];
   /** The children of each group in the order in which they are left out. */
   private readonly largestFirst = new Map<GroupNode, readonly GroupNode[]>();
@@ -135,10 +134,6 @@ export class Chooser {
     return least;
   }
 
-  /**
-   * Leaves out the children of a group that are not needed, trims the others in the same way, and
-   * then leaves out the group's own spare asks.
-   */
   private trim(draft: Draft, node: GroupNode): void {
     const kept: GroupNode[] = [];
     for (const child of this.largestFirst.get(node) ?? [])
@@ -153,7 +148,7 @@ function byValue(a: number, b: number): number {
   return a < b ? -1 : Number(a > b);
 }
 
-/** A choice that is being edited: how many asks each group contributes. */
+/** A choice that is being edited. */
 class Draft {
   /** Which groups would be satisfied by the present members together with the chosen asks. */
   readonly tallies: Tallies;
@@ -200,7 +195,6 @@ class Draft {
     }
   }
 
-  /** Whether a group and its ancestors up to the subgang are satisfied. */
   private isSatisfiedFrom(node: GroupNode): boolean {
     if (!this.tallies.isSatisfied(node)) return false;
     return node === this.subgang || node.parent === undefined || this.isSatisfiedFrom(node.parent);

@@ -33,13 +33,12 @@ export function demandOfChoice(app: ApplicationEntry, subgang: GroupNode, choice
   return withRest(demandOfPart(app, subgang, choice));
 }
 
-/** The demand of some asks of a subgang, without the rest of `minResources`. */
+/** The demand of some asks of a subgang, without the gang's remainder. */
 export function demandOfPart(app: ApplicationEntry, subgang: GroupNode, choice: Choice): Demand {
   const asks = [...choice].flatMap(([node, count]) => node.asks.slice(0, count).sort(rankOrder));
   return Object.assign(demandOfGang(app, asks), { subgang });
 }
 
-/** Adds the rest of the gang's `minResources` to a demand, if that is for the root of the tree. */
 function withRest(demand: Demand): Demand {
   const isRoot = demand.subgang?.parent === undefined;
   return (isRoot && demand.app.gangState?.withRemainder(demand)) || demand;

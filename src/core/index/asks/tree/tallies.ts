@@ -20,7 +20,6 @@ export class Tallies {
   /** @param base  must not change while this one is used */
   constructor(private readonly base?: Tallies) {}
 
-  /** The tallies of a tree without members. */
   static ofEmpty(root: GroupNode): Tallies {
     const tallies = new Tallies();
     for (const node of root.listSubtree().reverse())
@@ -32,17 +31,13 @@ export class Tallies {
     return this.byNode.get(node) ?? this.base?.get(node) ?? { own: 0, groups: 0, total: 0 };
   }
 
-  /**
-   * Whether a group has its minimum: `minMember` own members, `minGroups` satisfied children, and a
-   * total of `minTotalMembers`.
-   */
   isSatisfied(node: GroupNode): boolean {
     return satisfies(this.get(node), node);
   }
 
   /** Adds members to a group, or takes them away. */
   add(group: GroupNode, count: number): void {
-    // These are the changes that each level passes to its parent. The loop ends when none is left.
+    // These are the changes that each level passes to its parent.
     let own = count;
     let groups = 0;
     let total = count;
