@@ -95,7 +95,6 @@ export function missingConfirmations(state: SchedulerState): ReleaseAllocation[]
   );
 }
 
-/** Confirms the releases of a response that await confirmation. */
 function confirmationsOf(
   { releasedAllocations }: UpdateResponse,
   state: SchedulerState,

@@ -43,7 +43,7 @@ export interface CapacityQuestion {
 
 /** The capacity that one application needs to get or to keep. */
 export interface CapacityNeeds {
-  /** The demands that more nodes would start. Empty unless the question has `wantsNodes`. */
+  /** Empty unless the question has `wantsNodes`. */
   readonly demands: readonly NodeDemand[];
   /** Whether it has any held place, even one that `places` omits. */
   readonly holdsPlaces: boolean;
@@ -53,7 +53,7 @@ export interface CapacityNeeds {
    * requesting the same capacity twice.
    */
   readonly places: readonly (SizedMember & { readonly isTakenByDemand: boolean })[];
-  /** The members that the question named in `placedKeys`. Unknown keys are skipped. */
+  /** Unknown keys in `placedKeys` are skipped. */
   readonly placed: readonly SizedMember[];
 }
 
@@ -80,7 +80,6 @@ export interface NodeDemand {
   readonly subgang: string;
   /** All the asks, divided by their topology requests. */
   readonly group: DomainGroup;
-  /** The first of the asks. */
   readonly first: SizedMember;
   /** The part of the gang's `minResources` that has no asks yet; undefined if there is none. */
   readonly remainder: Resources | undefined;
@@ -93,8 +92,8 @@ export interface NodeDemand {
 /** Asks with a common topology request: those of a gang, of a task group, or of a segment. */
 export interface DomainGroup {
   /**
-   * The asks of the group. An ask is the same object here, in `parts` and in its demand's `first`,
-   * so it can be compared by identity.
+   * An ask is the same object here, in `parts` and in its demand's `first`, so it can be compared
+   * by identity.
    */
   readonly asks: readonly SizedMember[];
   /** The topology levels on which their nodes must agree, outermost first. */
@@ -153,8 +152,6 @@ export function capacityNeeds(
 /**
  * For each node of the first partition: how many members with these resources fit in its free
  * capacity, and whether it could hold one if it had only its foreign allocations.
- *
- * @param host  the same callbacks as for `advance`
  */
 export function slotsByNode(
   state: SchedulerState,
@@ -191,8 +188,7 @@ function describeDemand(view: View, demand: Demand): NodeDemand {
   const members = new Map<MemberEntry, SizedMember>();
   const describeAsk = (ask: MemberEntry) =>
     members.getOrInsertComputed(ask, () => describeMember(ask));
-  // A cohort's anchors leave at most one domain of a required level allowed. Any node of that
-  // domain has the attributes that identify it, so the first is taken.
+  // Any node of the one allowed domain has the attributes that identify it, so the first is taken.
   const describeGroup = (cohort: Cohort): DomainGroup => ({
     asks: cohort.asks.map(describeAsk),
     levels: cohort.required ? keysDownTo(partition.topologyLevels, cohort.required) : [],

@@ -36,7 +36,6 @@ export class Minimum {
     if (this.groups.get(member.group.name)?.present.delete(member)) this.countInTree(member, -1);
   }
 
-  /** Whether the members that have been added, and not deleted, make up the minimum. */
   get isMet(): boolean {
     if (this.tree) return this.tree.present.isSatisfied(this.tree.root);
     for (const { needed, present } of this.groups.values()) if (present.size < needed) return false;

@@ -1,6 +1,5 @@
 // This file tells an autoscaler which pending asks more nodes would start, and how many nodes they
-// need. Such asks are called outstanding. The others are left out, with a reason: for example, new
-// nodes do not help an ask whose queue has used up its quota.
+// need. Such asks are called outstanding. The others are left out, with a reason.
 //
 // `OutstandingPass` tries the units of `outstanding/units.ts` in turn, and each that passes takes
 // quota from those after it. For example, a queue has 8 GPUs of quota left, and three asks of 4
@@ -119,7 +118,6 @@ export type IsWithdrawn = (applicationID: string, flavor: string | undefined) =>
  * The pending asks that more nodes would not start, because a quota or limit is used up, reserved,
  * or needed by the asks before them.
  *
- * @param host  the same callbacks as for `advance`
  * @param isWithdrawn  if given, the asks that are not withdrawn also take application slots
  */
 export function asksOverQuota(
@@ -150,9 +148,8 @@ export function outstandingDemands(
 class OutstandingPass {
   /** The demands that have passed, each as the variant that took the quota. */
   private readonly demands: Demand[] = [];
-  /** The quota and application slots that those demands would take. */
   private readonly usage = new PlannedUsage();
-  /** Their trial placements; undefined if no shapes are offered. */
+  /** The trial placements of those demands; undefined if no shapes are offered. */
   private readonly newNodes: NewNodes | undefined;
   private readonly asks: OutstandingAsk[] = [];
   private readonly leftOut: LeftOutAsk[] = [];
@@ -160,7 +157,10 @@ class OutstandingPass {
   private readonly plannedFlavors = new Map<ApplicationEntry, string>();
   /** The remembered results of `evaluate`, so that no unit takes its quota twice. */
   private readonly verdicts = new Map<Unit, LeftOutReason | undefined>();
-  /** The reservations whose holders the new nodes would start, so that they block nothing. */
+  /**
+   * The reservations whose holders the new nodes would start, and which therefore block nothing:
+   * their quota and nodes are already taken.
+   */
   private readonly servedReservations = new Set<ReservationEntry | undefined>();
 
   constructor(
@@ -172,7 +172,6 @@ class OutstandingPass {
     this.newNodes = shapes === undefined ? undefined : new NewNodes(view, partition, shapes);
   }
 
-  /** Evaluates all units, and undoes the trial placements afterwards. */
   run(): Outstanding & { readonly demands: readonly Demand[] } {
     const { name: partitionName, queues } = this.partition;
     const leaves = [...queues.values()].filter(({ applications }) => applications.size > 0);
@@ -218,8 +217,8 @@ class OutstandingPass {
       if (needsFlavor(demand)) return variantsOf(demand).some(succeeds);
       // New nodes can remove a shortage of the cluster, but not one of a queue, user or group.
       if (findDemandShortage(demand)?.scope.isCluster === false) return false;
-      // Without shapes, any demand is taken to fit. The rollback loses no other placement, because
-      // groups are chosen before any unit is evaluated.
+      // The rollback loses no other placement, because groups are chosen before any unit is
+      // evaluated.
       const isPlaced = newNodes?.place(demand, []) ?? true;
       newNodes?.rollback();
       return isPlaced;
@@ -275,10 +274,6 @@ class OutstandingPass {
     return reason;
   }
 
-  /**
-   * Lists the variants of a demand that are worth trying, those within a queue's guarantee first.
-   * If none is likely, it returns all.
-   */
   private variantsToTry(demand: Demand): readonly Demand[] {
     const all = guaranteedFirst(demand);
     const planned = this.plannedFlavors.get(demand.app);
@@ -292,16 +287,10 @@ class OutstandingPass {
     return likely.length > 0 ? likely : all;
   }
 
-  /**
-   * Checks one variant against the quotas, the reservations and the new nodes. If it passes,
-   * records what it takes and returns undefined. Otherwise returns the reason.
-   */
   private tryVariant(demand: Demand): LeftOutReason | undefined {
     const { first, flavor } = demand;
     if (flavor === noFlavor || this.isWithdrawn?.(demand.app.submission.id, flavor))
       return { kind: "no-shape" };
-    // A reservation whose holder has already passed does not count, because the quota and nodes of
-    // that holder are already taken.
     const blocking = blockingReservations(this.view, demand).filter(
       (entry) => !this.servedReservations.has(entry),
     );

@@ -1,6 +1,6 @@
-// Answers which pending gangs fit their quotas and have a member that fits a node. The core starts
-// a gang whole or not at all, so it never times such a gang out. A shim that follows YuniKorn,
-// which would have allocated that member's placeholder, uses the answer to run the timeout itself.
+// The core starts a gang whole or not at all, so it never times out one that fits only in part.
+// YuniKorn would have allocated some of its placeholders, and started the timeout. A shim that
+// follows YuniKorn finds such gangs here, and runs the timeout itself.
 
 import { ascending, inOrder } from "../core/base/order.js";
 import type { HostCallbacks } from "../core/contract/host.js";
@@ -91,7 +91,6 @@ function fitsQuotas(demand: Demand): boolean {
   return slotScopes.length + scopes.length === 0 && !findGuaranteeShortage(demand.app, demand.asks);
 }
 
-/** Allocates as many members of a gang as fit, one by one, and tells how many did. */
 function allocateMembers(
   view: View,
   demand: Demand,

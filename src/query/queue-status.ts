@@ -9,7 +9,7 @@ import { isRunningState } from "../core/model/profile/life-cycle.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { lookInto } from "./look-into.js";
 
-/** Scheduling status of a queue, derived from its descendants. */
+/** The scheduling status of a queue. */
 export interface QueueStatus {
   /** Null: nothing is pending. */
   readonly currentPriority: number | null;

@@ -65,12 +65,11 @@ export function findWaitCauses(
     for (const leaf of findPartition(view, undefined)?.queues.values() ?? []) {
       if (leaf.pendingCount === 0) continue;
       for (const { askSets } of leaf.askClasses.values()) {
-        // The cause of the first typical ask set of this class, which the other typical ones reuse.
         let shared: MeasuredCause | undefined;
         for (const askSet of askSets) {
           const { submission, nominatedCount, heldPlaces } = askSet.app;
           // An application with a nomination or a held place has capacity that the rest of its
-          // class cannot use. It may wait for another cause, so it neither reads nor sets `shared`.
+          // class cannot use. It may wait for another cause, so it does not share its answer.
           const isTypical = nominatedCount === 0 && heldPlaces === null;
           const cause = (isTypical ? shared : undefined) ?? causeOf(view, askSet);
           if (isTypical) shared = cause;
@@ -103,8 +102,7 @@ function causeOf(view: View, askSet: AskSet): MeasuredCause {
   if (shortage !== undefined) return causeOfFailure(view, demand, shortage);
   // The ask has reserved a node and waits for space there, so it lacks nodes.
   if (eligibility === "claim") return causeAtNodes(view, demand);
-  // A gang that may start member by member needs a node only for its first ask. `[]` makes the
-  // attempt ignore the reservations of other jobs.
+  // A gang that may start member by member needs a node only for its first ask.
   const outcome = tryDemand(view, needsNodesAtOnce(demand) ? demand : demandOfAsk(first), []);
   if (isFailure(outcome)) return causeOfFailure(view, demand, outcome);
   // It would fit. So it waits for a reservation, if there is one, or behind an earlier gang, if the
@@ -118,8 +116,6 @@ function causeOfFailure(view: View, demand: Demand, failure: Failure): MeasuredC
       const { scope, resource } = failure;
       if (resource === "start" || resource === "gang") return "other";
       if (scope.isCluster && typeof resource === "number") return "clusterFull";
-      // A higher quota or limit would gain nothing if the cluster, or the nodes that the job may
-      // use, lack the capacity too.
       const cluster = demand.app.scopes.filter(({ isCluster }) => isCluster);
       const isFull = findFull(cluster, demand.total) !== undefined || lacksNodes(view, demand);
       if (scope.kind === "queue") return isFull ? "quotaAndCluster" : "quota";

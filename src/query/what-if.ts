@@ -115,10 +115,6 @@ function configureTo(state: SchedulerState, config: SchedulerConfig | ConfigReci
   return { kind: "configure", config: next };
 }
 
-/**
- * Applies requests to a copy of the state, lets `advanceBy` ms pass, and returns the final state.
- * Every response is recorded in `journal`.
- */
 function simulate(
   state: SchedulerState,
   requests: readonly Request[],
@@ -128,7 +124,6 @@ function simulate(
 ): SchedulerState {
   const branch = new Branch(state, host, (response, { now }) => {
     journal.record(response, now);
-    // No follow-up requests: the branch itself confirms the releases that the core asks for.
     return [];
   });
   // The branch confirms only the releases that it sees begin, so those in progress are confirmed
@@ -138,10 +133,6 @@ function simulate(
   return branch.state;
 }
 
-/**
- * Lists one pending ask, with its reason, for each application that the requests add asks to.
- * Applications that are not blocked are left out.
- */
 function listPendingAsks(
   state: SchedulerState,
   requests: readonly Request[],
@@ -161,7 +152,6 @@ function listPendingAsks(
   );
 }
 
-/** The first pending ask of an application with its reason; undefined if none is blocked. */
 function findPendingAsk(view: View, app: NamedApplication): WaitingAsk | undefined {
   const found = findAsk(view, app);
   // An ask without an ask set is already replacing a placeholder, and counts as not blocked.

@@ -75,9 +75,6 @@ function hasPendingFit(leaf: QueueEntry): boolean {
   return apps.some((app) => app !== undefined && waitsWithinGuarantee(app, nearest));
 }
 
-/**
- * Whether one of the demands fits the nearest guarantee of a leaf, in some flavor that it accepts.
- */
 function hasUnsubmittedFit(
   leaf: QueueEntry,
   demands: Iterable<UnsubmittedDemand> | undefined,
@@ -96,7 +93,6 @@ function hasUnsubmittedFit(
   });
 }
 
-/** False if no job of a queue can be waiting within a guarantee. */
 function mayWaitWithinGuarantee(queue: QueueEntry): boolean {
   return (
     queue.children.length === 0 &&
@@ -124,7 +120,6 @@ function waitsWithinGuarantee(app: ApplicationEntry, upTo = app.partition.root):
   );
 }
 
-/** Whether some variant of a demand fits the unused guarantee of `upTo` or of a queue below it. */
 function fitsGuarantee(demand: Demand, upTo: QueueEntry): boolean {
   return variantsOf(demand).some((variant) => {
     const { types } = variant.total;

@@ -26,7 +26,7 @@ interface AskOutcome {
   readonly reportedDropped: boolean;
 }
 
-/** The last argument is the ask's application after the step. */
+/** Finds an ask's outcome. The last argument is its application after the step. */
 function outcomeOf(step: Step, ask: Ask, { id, asks, allocations }: Application): AskOutcome {
   const reported = allocationEffects(step, id, ask.key);
   const droppedBefore = reported[0] ?? step.response.effects.length;

@@ -106,7 +106,6 @@ export const capacityRules: readonly StepRule[] = [
   usersAndGroupsKeepTheirLimits,
 ];
 
-/** The resources whose usage has grown and exceeds the maximum. */
 function exceededTypes(max: Resources, after: Resources, before = noResources): ResourceType[] {
   return typesOf(max).filter((type) => {
     const used = amountOf(after, type);
@@ -119,7 +118,6 @@ interface Placed {
   readonly allocation: Allocation;
 }
 
-/** Finds evidence that the scheduler has overcommitted a node; undefined if there is none. */
 function causeOnNode(step: Step, node: Node, type: ResourceType): string | undefined {
   const askKey = findNewHoldOn(step, node.id, type);
   if (askKey !== undefined) return `capacity is held for ${askKey}`;
@@ -130,7 +128,6 @@ function causeOnNode(step: Step, node: Node, type: ResourceType): string | undef
   );
 }
 
-/** Finds evidence that the scheduler has exceeded a queue's maximum; undefined if there is none. */
 function causeInQueue(step: Step, queue: Queue, type: ResourceType): string | undefined {
   return causeAmong(step, placedBelow(step.after, queue.path), type);
 }
@@ -190,7 +187,6 @@ function findNewHoldOn({ before, after }: Step, nodeID: string, type: ResourceTy
   return undefined;
 }
 
-/** The allocations in a queue and its descendants. */
 function placedBelow(partition: Partition, path: string): Placed[] {
   return placedIn(partition).filter(({ app }) => isBelow(app.submission.queue, path));
 }

@@ -35,7 +35,6 @@ function* noTimerLeft(step: Step): Iterable<string> {
   }
 }
 
-/** Checks that an ended application counts in no queue. */
 function* noQueueShare(step: Step): Iterable<string> {
   for (const app of endedIn(step)) {
     for (const path of pathToRoot(app.submission.queue)) {

@@ -89,10 +89,6 @@ function existedBefore({ before }: Step, app: Application): boolean {
   return isSameSubmission(app, before.applications.get(app.id));
 }
 
-/**
- * Whether an application may be gone without a further message: it did not exist, its end was
- * reported, or the profile does not report removals.
- */
 function maySilentlyEnd({ profile }: Step, life: ReportedState | undefined): boolean {
   return life === undefined || life.announced !== null || !profile.choices.tellsRemoval;
 }

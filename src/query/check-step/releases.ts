@@ -20,7 +20,6 @@ function* staysReleased(step: Step): Iterable<string> {
   }
 }
 
-/** Checks that the release of an allocation is requested once. */
 function* releasedOnce(step: Step): Iterable<string> {
   for (const reported of byMember(startedReleases(step)).values()) {
     const [first] = reported;
@@ -107,7 +106,7 @@ function allowedReleases({ before, after }: Step, { applicationID, allocationKey
   return Number(free ?? false) + Number(isFresh);
 }
 
-/** The very same allocation in the state before. */
+/** Finds the same allocation in the state before; a reused key does not count. */
 function earlierOf({ before }: Step, app: Application, { key, order }: Allocation) {
   const earlier = before.applications.get(app.id);
   if (earlier === undefined || !isSameSubmission(earlier, app)) return undefined;

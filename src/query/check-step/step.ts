@@ -23,7 +23,7 @@ export interface Survivor {
   readonly after: Application;
 }
 
-/** The applications that lived through the step, by id. */
+/** The applications that lived through the step. */
 export function survivorsOf({ before, after }: Step): Survivor[] {
   return [...before.applications.rows()].flatMap((app) => {
     const later = after.applications.get(app.id);

@@ -65,7 +65,6 @@ export function findApplicationToStop(
   return candidatesToStop(view, ask, failure, type, consumers, smallestFirst).find(isEnough);
 }
 
-/** Returns a test for whether an application has a member on a node with these labels. */
 function runsInDomain(
   domain: Readonly<Record<string, string>> = {},
 ): (app: ApplicationEntry) => boolean {
@@ -74,8 +73,7 @@ function runsInDomain(
 }
 
 /**
- * Picks the few applications that are worth a trial, in the order in which to try them. The choice
- * depends on whether a quota blocks the ask, or else a gang or a single ask lacks nodes.
+ * Picks the few applications that are worth a trial, in the order in which to try them.
  *
  * @param type  the scarcest resource of the ask
  */
@@ -135,7 +133,6 @@ export function findAhead(view: View, ask: MemberEntry): ApplicationEntry[] {
   return [];
 }
 
-/** Whether stopping an application would cover a shortage in a scope. */
 function freesEnoughQuota(other: ApplicationEntry, { scope, resource, need }: Shortage): boolean {
   if (!other.scopes.includes(scope)) return false;
   if (resource === "slot") return occupiesSlotAt(other, scope);
@@ -149,14 +146,12 @@ function freesEnoughQuota(other: ApplicationEntry, { scope, resource, need }: Sh
   );
 }
 
-/** The largest free amount of a resource on any node that is schedulable and not reserved. */
 function mostFree({ nodes }: PartitionEntry, type: number): number {
   let most = 0;
   for (const node of nodes.values()) if (isOpen(node)) most = Math.max(most, freeOn(node, type));
   return most;
 }
 
-/** Whether the end of an application would leave `need` of a resource free on one usable node. */
 function freesNode({ members }: ApplicationEntry, need: number, type: number): boolean {
   // What each node would have free without the members that have been visited so far.
   const free = new Map<NodeEntry, number>();

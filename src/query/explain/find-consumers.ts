@@ -94,7 +94,6 @@ function accountAt({ scopes, partition }: ApplicationEntry, level: AccountName):
   return scopes.find(isThere) ?? partition.root;
 }
 
-/** The blocking resource of a quota, or else all resources of the ask. */
 function wantedOf(flavors: Flavors, size: Sum, obstacle: Obstacle | null): Sum {
   if (obstacle === null || !("resource" in obstacle)) return size;
   return { types: [flavors.numberOf(obstacle.resource)], amounts: [1] };

@@ -18,7 +18,7 @@ const maxNamed = 10;
 /**
  * The position of an ask in its leaf and at each level above.
  *
- * @param isFree  it has no obstacle, so it may be next
+ * @param isFree  whether the ask has no obstacle, and so may be next
  */
 export function findPosition(view: View, ask: MemberEntry, isFree: boolean): Turn {
   const { app } = ask;
@@ -99,7 +99,6 @@ function queuesBefore(leaf: QueueEntry): Rival[] {
   return rivals;
 }
 
-/** Tells which tie-breaker orders two queues: their pending resources, or else their names. */
 function demandOrName(first: QueueEntry, other: QueueEntry): TurnKey {
   return pendingOrder(first, other) === 0 ? "name" : "demand";
 }

@@ -4,9 +4,8 @@
 // - Some obstacles name their own cure: a stopped queue must be started. Such a remedy is not
 //   verified, because another obstacle may follow.
 // - A lack of capacity or quota needs a search. `enlarge` proposes the smallest increase of quotas
-//   and nodes, and `proposeOneStop` proposes a running application to stop. Work ahead might take
-//   what is gained, so `verifyRemedy` simulates the proposal, and marks it `isEnough` if the ask
-//   starts.
+//   and nodes, and `proposeOneStop` proposes a running application to stop. `verifyRemedy` then
+//   simulates the proposal.
 //
 // For example, an ask for 8 GPUs on a full cluster may get two remedies: add one node with 8 GPUs,
 // or stop a job that fills a node.
@@ -33,10 +32,7 @@ import {
   verifyRemedy,
 } from "./verify-remedy.js";
 
-/**
- * Finds alternative remedies for an obstacle, each with the smallest changes that remove it. The
- * result is empty if none is found.
- */
+/** Finds alternative remedies for an obstacle, each with the smallest changes that remove it. */
 export function findRemedies(
   view: ExplainView,
   ask: MemberEntry,
@@ -110,10 +106,6 @@ function unverifiedRemedy(...changes: readonly Change[]): Remedy {
   return remedyOf(changes, false);
 }
 
-/**
- * Makes a remedy of the changes that `propose` returns, or none if it has no proposal. The
- * simulation is skipped if no other work could take the new capacity.
- */
 function proposeAndVerify(view: ExplainView, ask: MemberEntry, propose: Propose): Remedy[] {
   const changes = propose(view, ask);
   if (changes === undefined || changes.length === 0) return [];
@@ -148,7 +140,6 @@ function afterWindow(
   return fits ? waitUntil(opensAt) : [];
 }
 
-/** Proposes to stop one application without which the ask fits; undefined if none is found. */
 function proposeOneStop(view: View, ask: MemberEntry): Change[] | undefined {
   const other = findApplicationToStop(view, ask, otherConsumers(ask.app));
   return other && [stopApplication(other.submission.id)];
@@ -160,7 +151,7 @@ function stopApplication(applicationID: string): Change {
 
 /**
  * Makes a remedy of stopping the given applications, which have a reservation or wait ahead of the
- * ask. The ask's own application is never among them, and the proposal is not extended.
+ * ask. The proposal is not extended.
  */
 function verifyStopping(view: ExplainView, ask: MemberEntry, ids: readonly string[]): Remedy[] {
   const others = ids.filter((id) => id !== ask.app.submission.id);
@@ -182,21 +173,16 @@ function waitForStartingApps({ queue, partition }: ApplicationEntry): Remedy[] {
   return waitUntil(until);
 }
 
-/** The remedy of waiting until a time; none if that time is null or infinite. */
 function waitUntil(until: Millis | null): Remedy[] {
   if (until === null || !Number.isFinite(until)) return [];
   return [unverifiedRemedy({ kind: "wait", until })];
 }
 
-/** One unverified remedy with all the changes that are defined; none if no change is. */
 function remedyOfAll(...changes: readonly (Change | undefined)[]): Remedy[] {
   const needed = changes.filter((change) => change !== undefined);
   return needed.length === 0 ? [] : [unverifiedRemedy(...needed)];
 }
 
-/**
- * The change that withdraws the pending placeholders among members; undefined if there are none.
- */
 function withdrawPlaceholders(members: readonly MemberEntry[]): Change | undefined {
   const pending = members.filter(({ status, shape }) => status === "pending" && shape.placeholder);
   if (pending.length === 0) return undefined;
@@ -204,7 +190,6 @@ function withdrawPlaceholders(members: readonly MemberEntry[]): Change | undefin
   return { kind: "withdraw-asks", allocationKeys: Object.freeze(allocationKeys) };
 }
 
-/** The change that confirms the pending releases of allocations; undefined if there are none. */
 function confirmReleases(leaving: readonly MemberEntry[]): Change | undefined {
   if (leaving.length === 0) return undefined;
   const releases = leaving.map(({ app, shape }) =>

@@ -2,7 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import { renderDuration } from "../render-amount.js";
 import type { NoStartReason, StartForecast } from "./start-forecast.js";
 
-/** The text for each reason. None names another job or user, so any user may see it. */
+/** No text names another job or user, so any user may see it. */
 const reasons: Record<NoStartReason, string> = {
   "unknown-run-times": "it waits for work that has neither a run-time limit nor a run history",
   never: "it cannot start in the cluster as it is now, even after this scheduler's other jobs end",

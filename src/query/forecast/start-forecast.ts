@@ -40,7 +40,7 @@ export class Starts {
   /** @param now  the time from which it looks ahead */
   constructor(readonly now: Millis) {}
 
-  /** Undefined if the job was not waiting, or not asked about. */
+  /** Returns a job's answer; undefined if it was not waiting, or not asked about. */
   of(job: Question): StartForecast | undefined {
     return this.byJob.get(jobKeyOf(job));
   }

@@ -46,7 +46,6 @@ import type { Obstacle } from "../../core/model/obstacle.js";
 import { amountIn } from "../../core/model/resources/amounts.js";
 import type { Explanation } from "../explain/explanation.js";
 
-/** The most allocations that one list in an answer names. */
 const maxNamed = 10;
 
 /**
@@ -119,8 +118,7 @@ function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
   const blocking = blockingReservations(view, demand);
   // A reservation lets a job pass that ends by its `backfillUntil`. Each such time is a candidate,
   // the latest first. With reservations at 15:00 and 14:00, a demand that ends by 15:00 passes the
-  // first, but still has to fit beside the second, which is then in `earlier`. That list also has
-  // the holders that accept no limit of this job.
+  // first, but still has to fit beside the second, which is then in `earlier`.
   return blocking.find(({ backfillUntil }) => {
     const earlier = blocking.filter((other) => blocksLimit(other, demand.app, backfillUntil));
     return backfillUntil > view.now && !isFailure(tryDemand(view, demand, earlier));
@@ -179,7 +177,7 @@ export function whyNoReservation(
 
 /**
  * Lists the allocations without an expected end that keep a demand from getting a reservation,
- * because no start time can be planned while they run. Returns none if that is not the cause.
+ * because no start time can be planned while they run.
  */
 function listEndless(view: View, demand: Demand, needsNodes: boolean): MemberEntry[] {
   const { app, total } = demand;
@@ -192,8 +190,6 @@ function listEndless(view: View, demand: Demand, needsNodes: boolean): MemberEnt
   const needsQuota = scopes.length > 0;
   if (!(needsNodes || needsQuota) || isInfeasible(view, demand)) return [];
   const horizon = horizonFor(view, demand);
-  // If the demand lacks quota, those allocations count that are charged to such a quota, on any
-  // node. Otherwise those count that run on the nodes which it may use.
   const nodes = needsQuota ? app.partition.nodes.values() : eligibleNodes(view, demand);
   const endless = [...nodes].flatMap(({ members }) =>
     [...members].filter(

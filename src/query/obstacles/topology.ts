@@ -17,7 +17,6 @@ import type { Obstacle } from "../../core/model/obstacle.js";
 
 type NoDomain = Extract<Obstacle, { kind: "no-domain" }>;
 
-/** The domain that comes closest to satisfying a required level, with the figures of the reason. */
 type ClosestDomain = Omit<NoDomain, "kind" | "domain"> & { readonly domain: Domain };
 
 /**
@@ -95,17 +94,13 @@ export function isInDomain(
   return Object.entries(domain).every(([key, value]) => attributes[key] === value);
 }
 
-/** The distinct levels that a cohort or any of its parts requires. */
 function requiredLevels({ required, parts }: Cohort): string[] {
   return [
     ...new Set([...(required === undefined ? [] : [required]), ...parts.flatMap(requiredLevels)]),
   ];
 }
 
-/**
- * Finds the first topology requirement that counting alone proves unsatisfiable. With `isIdle`, it
- * counts as if the nodes were empty.
- */
+/** Finds the first topology requirement that counting alone proves unsatisfiable. */
 class DomainSearch {
   constructor(
     private readonly view: View,
@@ -113,10 +108,7 @@ class DomainSearch {
     private readonly isIdle: boolean,
   ) {}
 
-  /**
-   * Checks the cohort's own required level, and then its segments or else each of its parts.
-   * Returns the closest domain for the first requirement that fails, or undefined if none does.
-   */
+  /** Returns the closest domain for the first requirement that fails, or undefined if none does. */
   find(cohort: Cohort): ClosestDomain | undefined {
     const { required, segment, asks, parts } = cohort;
     const domains = allowedDomains(this.partition, cohort, this.partition.nodeIndex.everywhere);
@@ -165,7 +157,6 @@ class DomainSearch {
       let missing = 0;
       for (const { size, count } of bounds)
         missing = Math.max(missing, count - this.countSlots(size, domain));
-      // The asks of each shape must fit on those nodes of the domain that their filters accept.
       for (const { first, asks: alike, hasAffinity } of shapes) {
         const filter = nodeFilterOf(view, first);
         // With pod affinity, a node that refuses now may accept later, so its refusal proves

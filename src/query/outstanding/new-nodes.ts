@@ -49,7 +49,7 @@ type AddedNode = Pick<NewNodeCount, "shape" | "domain">;
 /** Returns how many members of a size a node may take. */
 type NodeLimit = NonNullable<PlanOptions["limitOn"]>;
 
-/** Places asks tentatively, in free capacity first and then on new nodes, until `rollback`. */
+/** The trial placements of one partition, which last until `rollback`. */
 export class NewNodes {
   private readonly transaction: Transaction;
   private readonly added: AddedNode[] = [];
@@ -57,9 +57,7 @@ export class NewNodes {
    * The placements so far of each gang that requires a domain. Its later demands must join them.
    */
   private readonly minimums = new Map<ApplicationEntry, readonly Placement[]>();
-  /**
-   * The offered shapes, preferred first, each with its capacity in the form that the index uses.
-   */
+  /** The offered shapes, preferred first. */
   private readonly shapes: readonly { readonly shape: NodeShape; readonly total: Amounts }[];
 
   constructor(
@@ -90,8 +88,7 @@ export class NewNodes {
     // must then use rack 2 on existing nodes too. Without `near` or `fixed`, `confinedTo` is
     // undefined, and the planner chooses among the domains.
     const confinedTo = fixed ?? (near && domain);
-    // A node takes no member outside that domain, and otherwise as many as delay no reservation. If
-    // no reservation blocks the demand, `Math.min()` is Infinity, which means no limit.
+    // If no reservation blocks the demand, `Math.min()` is Infinity, which means no limit.
     const limitOn: NodeLimit = (node, size) =>
       confinedTo && !isInDomain(node, confinedTo)
         ? 0
@@ -152,7 +149,6 @@ export class NewNodes {
     const checkpoint = this.transaction.checkpoint();
     let best: { shape: NodeShape; count: number; add: () => void } | undefined;
     for (const { shape, total } of this.shapes) {
-      // Once a shape has helped, only shapes of the same capacity may still replace it.
       if (best !== undefined && !isSame(shape.resources, best.shape.resources)) continue;
       const labels = Object.entries(closest ?? {}).map(
         ([key, value]) => [key, shape.attributes?.[key] ?? value] as const,
@@ -161,7 +157,7 @@ export class NewNodes {
         this.addNode(shape, closest && Object.freeze(Object.fromEntries(labels)));
       const count = addFewestNodes(
         this.transaction,
-        // The most nodes to try. To replace the best shape, this one must need fewer.
+        // To replace the best shape, this one must need fewer.
         best ? best.count - 1 : maxNodesFor(demand, total),
         add,
         fits,
@@ -174,10 +170,6 @@ export class NewNodes {
     return best !== undefined;
   }
 
-  /**
-   * Places each ask in turn, on an existing or a new node. If one finds none, it undoes all and
-   * returns false.
-   */
   private placeOneByOne({ asks }: Demand, limitOn: NodeLimit): boolean {
     const checkpoint = this.transaction.checkpoint();
     const isPlaced = asks.every((ask) => {
@@ -210,7 +202,6 @@ export class NewNodes {
     return undefined;
   }
 
-  /** Adds an empty node of a shape. A rollback also removes it from `added`. */
   private addNode(
     { name, resources, attributes }: NodeShape,
     domain?: AddedNode["domain"],

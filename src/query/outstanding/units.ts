@@ -39,7 +39,7 @@ export type LeftOutReason =
   | { readonly kind: "nominated" }
   | { readonly kind: "no-shape" };
 
-/** Asks that start together: a single ask, or the minimum of a gang. */
+/** A single ask, or the minimum of a gang. */
 export interface Unit {
   readonly asks: readonly MemberEntry[];
   /** For a surplus member of a gang that has not started: the unit that has to start first. */
@@ -56,7 +56,6 @@ export function unitsOf({ applications, order }: QueueEntry, choose: Choose): Un
   for (const { askSets } of applications) {
     if (askSets.size > 0) askSetsByApp.push([...askSets.values()].sort(order));
   }
-  // An application has the position of its first ask set.
   askSetsByApp.sort(([a], [b]) => (a === undefined || b === undefined ? 0 : order(a, b)));
   const units: Unit[] = [];
   for (const askSets of askSetsByApp) {
@@ -102,7 +101,6 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
         if (possible.isSatisfied(group)) addSubgang(demandOfSubgang(app, group), unit);
         return;
       }
-      // In a group that runs or was chosen, each remaining ask is a surplus member.
       for (const ask of group.asks)
         if (!listed.has(ask)) add({ asks: [ask], because: undefined, minimum: unit });
       for (const child of group.children) addRest(child);
@@ -122,7 +120,6 @@ function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose
 
 const ownApplication: LeftOutReason = { kind: "own-application" };
 
-/** Finds why new nodes would not help the demand of a subgang; undefined if they would. */
 function findDemandReason(demand: Demand): LeftOutReason | undefined {
   if (demand.asks.every(({ claim }) => claim?.kind === "nomination")) return { kind: "nominated" };
   const { requiredNode: nodeID } = demand.first.shape;
@@ -162,7 +159,6 @@ function byFirstAsk({ asks: [a] }: Unit, { asks: [b] }: Unit): number {
   return a === undefined || b === undefined ? 0 : memberOrder(a, b);
 }
 
-/** Finds why new nodes would not help the asks of an ask set; undefined if they would. */
 function findReason(askSet: AskSet): LeftOutReason | undefined {
   const { requiredNode: nodeID } = askSet;
   const eligibility = eligibilityOf(askSet);
@@ -171,7 +167,6 @@ function findReason(askSet: AskSet): LeftOutReason | undefined {
   if (eligibility !== "placement" && eligibility !== "paused" && eligibility !== "gang") {
     return { kind: "own-application" };
   }
-  // Preemption already frees the nodes: for a gang, only if it does so for all of its minimum.
   const isNominated =
     eligibility === "gang"
       ? demandOf(askSet).asks.every(({ claim }) => claim?.kind === "nomination")

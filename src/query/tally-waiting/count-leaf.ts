@@ -50,7 +50,6 @@ function reasonsByClass(view: View, leaf: QueueEntry): (askSet: AskSet) => Reaso
   };
 }
 
-/** Counts gangs by the result of the start gate, evaluated in scheduling order. */
 function countGangs(view: View, leaf: QueueEntry, gangs: readonly AskSet[], count: Count): void {
   const failures = new GateIterator(view, leaf).findFailures(gangs);
   const reasons = new Map<Failure, Reason>();

@@ -25,7 +25,6 @@ export class Journal {
     this.ignored.push(...response.ignored);
   }
 
-  /** The difference from another simulation. */
   comparedWith(other: Journal): Omit<Outcome, "waiting" | "explanations"> {
     const sooner = ({ at }: PlacedMember, than: PlacedMember | undefined) =>
       than === undefined || at < than.at;
