@@ -2,7 +2,6 @@ import type { AskedMember, Site } from "../core/contract/host.js";
 import type { Quantity, ResourceType } from "../core/model/resources/resources.js";
 import { amountOf } from "../core/model/resources/resources.js";
 
-/** How the devices of a node are counted and chosen. */
 interface DeviceOptions {
   /** The amount that represents one whole device. Default 1000. */
   readonly size?: Quantity;

@@ -26,12 +26,10 @@ export class DomainCounts {
     private readonly count: Count,
   ) {}
 
-  /** The count in one domain. */
   at(value: string): number {
     return this.values.get(value) ?? 0;
   }
 
-  /** The number of domains. */
   get size(): number {
     return this.values.size;
   }
@@ -41,7 +39,6 @@ export class DomainCounts {
     return this.bounds().fewest;
   }
 
-  /** The largest count. */
   get most(): number {
     return this.bounds().most;
   }

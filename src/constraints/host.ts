@@ -2,9 +2,8 @@
 // taints, host ports, pod affinity and topology spread. The core knows none of these. It gets each
 // ask's node filter and score from the callback `conditionsOf`.
 //
-// Each call of that callback looks the pod up in the book, brings `TopologyCounts` up to date, and
-// builds the conditions. Most pods do not depend on other pods. For example, 1,000 workers with the
-// same node selector share one `Conditions` object until a node is added, removed or relabelled.
+// Most pods do not depend on other pods. For example, 1,000 workers with the same node selector
+// share one `Conditions` object until a node is added, removed or relabelled.
 
 import type { Conditions } from "../core/contract/host.js";
 import type { Book, Pod } from "./book.js";
@@ -20,7 +19,6 @@ import type { AffinityTerm, PodRules } from "./pod-rules.js";
 import { podsInTags } from "./tags.js";
 import { type NodeInfo, TopologyCounts } from "./topology-counts.js";
 
-/** The cache of shared conditions is emptied when it has this many entries. */
 const maxSharedConditions = 1000;
 
 /**
@@ -75,7 +73,6 @@ function conditionsOf(
   const ports = pod.hostPorts ?? [];
   if (hasNoInterPodTerms && topology.tainted + ports.length === 0 && !choosesNodes(constraints))
     return null;
-  // Conditions that read only the labels and taints of nodes are shared by pods with equal rules.
   const ignoresMembers = hasNoInterPodTerms && ports.length === 0;
   const shared = ignoresMembers && topology.sharedConditions.get(rules.text);
   if (shared) return shared;

@@ -68,7 +68,6 @@ export function affinityScoreOf(
     }, 0);
 }
 
-/** Refuses the domains that have a pod which this anti-affinity term matches. */
 function checkAntiAffinity(rule: AffinityTerm, topology: TopologyCounts): Check {
   const reason = `pod anti-affinity over ${rule.topologyKey}`;
   return refuseWhereAny(rule.topologyKey, countsOf(rule, topology), reason);
@@ -121,8 +120,7 @@ function checkSpread(pod: Pod, rule: Spread, topology: TopologyCounts): Check {
   const { topologyKey, pods, maxSkew, minDomains } = rule;
   const domainCounts = spreadCountsOf(rule, topology);
   // The counter knows only the domains that have matching pods, so its `fewest` is right only if
-  // those are all domains. Otherwise the minimum is 0. As in Kubernetes, it is also 0 while there
-  // are fewer than `minDomains` domains.
+  // those are all domains. Otherwise the minimum is 0.
   const isEverywhere = domainCounts.size >= Math.max(minDomains, topology.countDomains(rule));
   const fewest = isEverywhere ? domainCounts.fewest : 0;
   // This is the most pods that a domain may have already. The pod counts too if it matches.
@@ -134,7 +132,6 @@ function checkSpread(pod: Pod, rule: Spread, topology: TopologyCounts): Check {
   };
 }
 
-/** Counts the pods that a term matches, by domain. */
 function countsOf(rule: AffinityTerm, topology: TopologyCounts): DomainCounts {
   const { topologyKey, pods } = rule;
   return topology.domainCounts({
@@ -145,7 +142,6 @@ function countsOf(rule: AffinityTerm, topology: TopologyCounts): DomainCounts {
   });
 }
 
-/** Counts the pods of a spread rule by domain, on the nodes that the rule includes. */
 function spreadCountsOf(rule: Spread, topology: TopologyCounts): DomainCounts {
   const { topologyKey, pods, isCounted, text } = rule;
   return topology.domainCounts({

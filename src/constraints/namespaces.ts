@@ -7,7 +7,7 @@ const noLabels: Labels = {};
 
 /** Looks up namespace labels and detects changes to them. */
 export class Namespaces {
-  /** Incremented when labels that were looked up have changed. */
+  /** `refresh` increments it if labels that were looked up have changed. */
   version = 0;
   private readonly known = new Map<string, Labels>();
   private rulesByPod = new WeakMap<Pod, PodRules>();
@@ -21,13 +21,13 @@ export class Namespaces {
     return labels;
   };
 
-  /** Compiles a pod's rules. They say whether it matches its own terms, which labels can change. */
+  /**
+   * Compiles a pod's rules. They say whether it matches its own terms, and that can change with the
+   * labels of its namespace.
+   */
   readonly rulesOf = (pod: Pod): PodRules =>
     this.rulesByPod.getOrInsertComputed(pod, () => readRules(pod, this.labelsOf));
 
-  /**
-   * Compares the labels that were looked up with the book's, and raises `version` if they differ.
-   */
   refresh(): this {
     for (const [namespace, old] of this.known) {
       const labels = this.find(namespace);

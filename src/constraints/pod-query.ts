@@ -2,7 +2,7 @@ import type { Pod } from "./book.js";
 import type { Expression, LabelSelector, Labels, PodTerm } from "./constraints.js";
 import { findRequiredLabel, type Label, labelOf, matchesLabels } from "./selectors.js";
 
-/** The labels of a namespace. */
+/** Looks up the labels of a namespace. */
 export type FindLabels = (namespace: string) => Labels;
 
 /** A predicate on pods, with `text` as its cache key. */
@@ -13,7 +13,7 @@ export interface PodQuery {
   readonly label?: Label | undefined;
 }
 
-/** The namespace of a pod. */
+/** The namespace of a pod, or `default`. */
 export function namespaceOf({ namespace }: Pod): string {
   return namespace ?? "default";
 }
@@ -50,7 +50,7 @@ export function peersOf(term: Pick<PodTerm, "labelSelector" | "matchLabelKeys">,
   return query;
 }
 
-/** Combines queries into one that matches only the pods that all of them match. */
+/** Builds the query for the pods that match all these queries. */
 export function inAll(queries: readonly PodQuery[]): PodQuery {
   const [only] = queries;
   if (only !== undefined && queries.length === 1) return only;

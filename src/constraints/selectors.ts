@@ -1,6 +1,6 @@
 import type { Expression, LabelSelector, Labels, NodeSelectorTerm } from "./constraints.js";
 
-/** The value of a label; undefined where there is none. */
+/** Reads a label. Inherited properties, such as `constructor`, are not labels. */
 export function labelOf(labels: Labels, key: string): string | undefined {
   return Object.hasOwn(labels, key) ? labels[key] : undefined;
 }
@@ -26,13 +26,13 @@ export function findRequiredLabel(selector: LabelSelector | undefined): Label | 
   return labels.at(-1);
 }
 
-/** The first of these labels that is missing, or has another value. */
+/** The first wanted label that is missing or has another value, as `key=value`. */
 export function findMissing(labels: Labels, wanted: Labels): string | undefined {
   const key = Object.keys(wanted).find((each) => labelOf(labels, each) !== wanted[each]);
   return key === undefined ? undefined : `${key}=${wanted[key]}`;
 }
 
-/** Whether a node matches one node selector term. A term without expressions matches no node. */
+/** Whether a node matches one node selector term. */
 export function matchesTerm(term: NodeSelectorTerm, labels: Labels, nodeID: string): boolean {
   const { matchExpressions, matchFields } = term;
   const [expressions, fields] = [matchExpressions ?? [], matchFields ?? []];
@@ -58,7 +58,7 @@ function renderExpression({ key, operator, values }: Expression): string {
   return [key, labelOf(words, operator) ?? operator, (values ?? []).join(", ")].join(" ").trim();
 }
 
-/** Whether none of these labels is missing, or has another value. */
+/** Whether `labels` has every wanted label, with the same value. */
 export function hasAll(labels: Labels, wanted: Labels): boolean {
   return findMissing(labels, wanted) === undefined;
 }
@@ -87,7 +87,7 @@ function meets(value: string | undefined, { operator, values }: Expression): boo
   }
 }
 
-/** NaN for a non-integer, so that both comparisons fail. */
+/** Parses an integer. Anything else is NaN, so that both comparisons fail. */
 function numberIn(text: string | undefined): number {
   return text !== undefined && /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN;
 }

@@ -2,7 +2,6 @@ import type { AskedMember } from "../core/contract/host.js";
 import type { Book, Pod } from "./book.js";
 import { findPodFault } from "./shape.js";
 
-/** The tag that holds a pod, as JSON. */
 const tag = "ganger/pod";
 
 /** Encodes a pod as the tags of an ask or allocation. */

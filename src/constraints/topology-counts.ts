@@ -31,7 +31,7 @@ export interface NodeInfo extends NamedMachine {
 
 interface Source {
   readonly site: Site;
-  /** The node's labels and taints from the book. Null: the book has none. */
+  /** Null if the book does not describe the node. */
   readonly machine: Machine | null;
   readonly members: readonly AskedMember[];
   readonly others: readonly Pod[];
@@ -39,7 +39,6 @@ interface Source {
 
 const noPods: readonly Pod[] = [];
 
-/** A longer `log` is replaced by an empty one, which makes each counter recount all its nodes. */
 const maxLogLength = 10_000;
 /** The most entries in each of the caches `counters` and `domainTotals`. */
 const maxCounters = 256;
@@ -67,7 +66,6 @@ export class TopologyCounts {
    * cleared whenever `nodesVersion` changes.
    */
   readonly sharedConditions = new Map<string, Conditions>();
-  /** An index of the same pods by label and by anti-affinity term. */
   readonly pods: PlacedPods;
   /** The cached results of `countDomains`. */
   private readonly domainTotals = new Map<string, number>();
@@ -79,9 +77,6 @@ export class TopologyCounts {
   private sitesRead = 0;
   /** The version of the namespace labels with which the counters have counted. */
   private namespacesVersion = 0;
-  /**
-   * The node from which `leaveOut` has removed a placeholder, until the next update restores it.
-   */
   private leftOutSite: Site | undefined;
   /** Changes to pod labels are tracked only once a pod with inter-pod rules has been seen. */
   private isTrackingPods = false;
@@ -139,7 +134,6 @@ export class TopologyCounts {
     this.update(sites);
   }
 
-  /** Returns the up-to-date counter for a query, and creates it on first use. */
   domainCounts(count: Count): DomainCounts {
     const known = this.counters.get(count.text);
     const domainCounts = known ?? new DomainCounts(this, count);
@@ -248,7 +242,6 @@ export class TopologyCounts {
     this.storeNode(id, { id, labels, taints, text, pods, source });
   }
 
-  /** Whether the allocations of a node still map to the same pod objects. */
   private hasSamePods({ pods, source: { members, others } }: NodeInfo): boolean {
     let count = 0;
     for (const member of members) {
@@ -279,7 +272,6 @@ export class TopologyCounts {
     this.log.push(id);
   }
 
-  /** Adds the taints and pods of a node to the totals, or with -1 subtracts them. */
   private count(node: NodeInfo, sign: 1 | -1): void {
     const { taints } = node;
     if (taints != null && taints.length > 0) this.tainted += sign;

@@ -8,7 +8,6 @@ import { fairShares, type ShareRequest } from "./fair-shares.js";
 import type { QueueSample } from "./sample.js";
 import { sumOf } from "./sums.js";
 
-/** The part of a queue that a sample reads. */
 interface QueueLoad extends Pick<Queue, "path" | "allocated" | "pending"> {
   readonly settings: Partial<Queue["settings"]>;
 }

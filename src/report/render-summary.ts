@@ -1,5 +1,4 @@
-// Renders the summary of a run as the text that `ganger simulate` prints. It only formats figures
-// that `summary.ts` has computed.
+// Formats the figures of `summary.ts` as the text that `ganger simulate` prints.
 
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
@@ -62,7 +61,6 @@ function heading(summary: Summary): string[] {
   ];
 }
 
-/** Renders one row per queue and one for the total, each followed by its recorded waits. */
 function queueTable(summary: Summary): string[] {
   const titles = ["applications", "gangs", "wait mean", "p50", "p95", `${summary.resource} hours`];
   const { queues, total } = summary;
@@ -84,7 +82,7 @@ function queueRow(figures: QueueSummary): string[] {
 
 /**
  * Returns the indented rows that compare a queue's waits with those in the log; none if the log
- * records no waits. Only the total also gets rows for the jobs from before the export window.
+ * records no waits.
  */
 function recordedRows({ calibration, applications }: QueueSummary, isTotal: boolean): string[][] {
   const rows = (waits: WaitPair | undefined, suffix: string): string[][] => {
@@ -152,7 +150,6 @@ function renderUtilisation({
   return `${arrivals}${percent(busy)} over the makespan, ${percent(reserved)} allocated but idle`;
 }
 
-/** Renders the share of each cause in the total wait of each queue. Empty if no job waited. */
 function causeTable({ queues, total }: Summary): string[] {
   const rows = [...queues, total].flatMap((each) => {
     if (waitIn(each) === 0) return [];
@@ -164,7 +161,7 @@ function causeTable({ queues, total }: Summary): string[] {
   return ["", ...renderTable([left("why jobs waited"), ...titles.map(right)], rows)];
 }
 
-/** Renders what each queue lost beyond its jobs' first waits; empty if no queue lost anything. */
+/** Renders what each queue lost beyond its jobs' first waits. */
 function costTable({ queues, total, resource }: Summary): string[] {
   if (!queues.some(hasCost)) return [];
   const titles = ["delay mean", "max", "evictions", `lost ${resource} hours`, "wait in guarantee"];
@@ -197,7 +194,6 @@ function firstJobLine(outcome: string, first: string | null): string[] {
 /** After the first rejection, those of at most this many other queues are listed. */
 const maxRejections = 4;
 
-/** Renders the first rejection of a few more queues, and counts the queues that are left out. */
 function atOtherQueues(rejections: readonly string[]): string[] {
   const shown = rejections.slice(0, maxRejections);
   const rest = rejections.length - shown.length;

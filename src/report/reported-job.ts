@@ -28,7 +28,7 @@ export function waitOf({ submittedAt, startedAt, stateAt }: ReportedJob): Millis
   return until === undefined ? null : until - submittedAt;
 }
 
-/** "train (96901799ac)", or only the id. Names need not be unique. */
+/** Names a job as in `train (96901799ac)`, or by its id alone. Names need not be unique. */
 export function renderJobName({ id, name }: { id: string; name?: string | undefined }): string {
   return name === undefined ? id : `${name} (${id})`;
 }

@@ -1,5 +1,4 @@
-// Reduces the result of a run, which has a record for every job, to the figures of each queue and
-// of the whole cluster. The terminal and the HTML report show them.
+// The terminal and the HTML report both show a run's summary.
 //
 // A run measures one resource. Its records count base units, and a summary counts displayed units:
 // `run.unit` is 1000 for vcore, so 4,000 becomes 4 cores. Resource hours are an amount times its
@@ -191,7 +190,6 @@ export function costOf(run: RunRecord, wallMs: Millis): RunCost {
   return { wallMs, placementsPerSecond: Math.round(run.placements / seconds) };
 }
 
-/** Converts the use of each flavor to hours; undefined if the run has no flavors. */
 function flavorHoursOf({ flavors, unit }: ReportedRun): Summary["flavors"] {
   return flavors?.map(({ name, capacity, used }) => ({
     name,
@@ -203,7 +201,6 @@ function flavorHoursOf({ flavors, unit }: ReportedRun): Summary["flavors"] {
   }));
 }
 
-/** Computes the figures of some jobs of a run, under the name `queue`. */
 function summarizeQueue(
   queue: string,
   jobs: readonly JobRecord[],
@@ -224,7 +221,6 @@ function summarizeQueue(
   };
 }
 
-/** Returns `id: reason` for the first job with a state or outcome; null if no job has it. */
 function describeFirst(
   jobs: readonly ReportedJob[],
   outcome: ReportedJob["outcome" | "state"],
@@ -233,7 +229,6 @@ function describeFirst(
   return job === undefined ? null : `${renderJobName(job)}: ${job.reason}`;
 }
 
-/** Describes the first rejected job of each queue, in the order of those jobs. */
 function rejectionsOf(jobs: readonly JobRecord[]): string[] {
   const rejected = jobs.filter((job) => job.outcome === "rejected");
   return [...byQueue(rejected).values()].flatMap((own) => describeFirst(own, "rejected") ?? []);

@@ -12,7 +12,7 @@ export interface Waiting {
   readonly max: Millis;
 }
 
-/** Summarises waits, rounding the mean to whole ms. Null for an empty list. */
+/** Summarises waits. Null for an empty list. */
 export function waitingOf(waits: readonly Millis[]): Waiting | null {
   if (waits.length === 0) return null;
   const sorted = Float64Array.from(waits).sort();

@@ -2,7 +2,7 @@
 type Child = Node | string;
 type Attributes = Readonly<Record<string, string>>;
 
-/** Creates an element with attributes and content. */
+/** Creates an HTML element. */
 export function make<Tag extends keyof HTMLElementTagNameMap>(
   tag: Tag,
   attributes: Attributes = {},
@@ -21,7 +21,7 @@ export function find(id: string): HTMLElement {
   return element;
 }
 
-/** Creates a button with a click handler. */
+/** Creates a button that submits no form. */
 export function button(
   text: string,
   action: () => void,
@@ -43,7 +43,7 @@ export function choice(
   return make("label", { class: "choice" }, label, select);
 }
 
-/** Creates an SVG element with attributes and children. */
+/** Creates an SVG element. */
 export function makeSvg(tag: string, attributes: Attributes, ...children: Child[]): SVGElement {
   const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
   for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);

@@ -40,7 +40,7 @@ export function renderQuantity({ summary, unit }: PageHead, amount: number): str
   return /^\d{4,}$/.test(text) ? renderCount(Number(text)) : text;
 }
 
-/** "1 job", "2 jobs". */
+/** Formats a count with its noun: `1 job`, `2 jobs`. */
 export function renderPlural(count: number, noun: string): string {
   return `${renderCount(count)} ${noun}${count === 1 ? "" : "s"}`;
 }

@@ -52,7 +52,6 @@ function draw(data: PageData): void {
   const firstAt = columns.jobSubmitted.reduce((first, at) => Math.min(first, at), to);
   // Before its export window, a log has only the few jobs that lasted until then.
   const windowAt = head.summary.utilisation.window?.from ?? 0;
-  // The first view starts at the export window, or else at the first job if that comes late.
   const from = windowAt > firstAt ? windowAt : firstAt > to / 10 ? firstAt : 0;
   const { period } = head;
   if (period && period.from < period.to) view.show(period.from, period.to);

@@ -4,12 +4,11 @@ export class Selection {
   job: number | undefined;
   private readonly listeners: ((where: "chart" | "table") => void)[] = [];
 
-  /** Subscribes to selections. The listener receives the view that should show the job. */
+  /** Subscribes to selections. The listener is told where to show the job. */
   onChange(listener: (where: "chart" | "table") => void): void {
     this.listeners.push(listener);
   }
 
-  /** Selects a job and shows it in the given view. */
   pick(job: number | undefined, where: "chart" | "table"): void {
     this.job = job;
     for (const listener of this.listeners) listener(where);

@@ -12,7 +12,6 @@ export class Theme {
     this.apply();
   }
 
-  /** Subscribes to theme changes, until the signal is aborted. */
   onChange(listener: () => void, signal?: AbortSignal): void {
     this.changes.addEventListener("change", () => listener(), signal && { signal });
   }

@@ -11,7 +11,7 @@ export function calibratedOf(contenders: readonly Contender[]): Contender | unde
   return base && { ...base, runs: base.exactRuns ?? base.runs };
 }
 
-/** The warning if that setting does not reproduce the waits of its log. */
+/** The warning if the setting that stands for the real cluster is far from the recorded waits. */
 export function findCalibrationWarning(contenders: readonly Contender[]): string | undefined {
   const [run] = calibratedOf(contenders)?.runs ?? [];
   return run && warnOfGap("The baseline", run.calibration, run.queues ?? [], run.gapCause);

@@ -3,10 +3,7 @@ import { type Contender, differenceTo, meanOf } from "./contender.js";
 import type { Difference } from "./difference.js";
 import type { JobClass } from "./job-classes.js";
 
-/**
- * How the mean delay of a class of jobs changes from one setting to another. A negative `mean` is a
- * gain.
- */
+/** How the delay of a class of jobs changes between two settings. A negative `mean` is a gain. */
 export interface Change extends Difference {
   readonly name: string;
   readonly kind: JobClass["kind"];

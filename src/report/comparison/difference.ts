@@ -26,7 +26,7 @@ const quantiles = [
   2.045, 2.042,
 ];
 
-/** The 97.5 % quantile of Student's t. Beyond the table, it is accurate to two decimals. */
+/** Looks up a quantile. Beyond the table, it is accurate to two decimals. */
 function tQuantile(freedom: number): number {
   return quantiles[freedom - 1] ?? 1.96 + 2.4 / freedom;
 }

@@ -27,7 +27,7 @@ export function criterionOf(contenders: readonly Contender[]): Criterion {
   return runs.some(({ delay, wait }) => delay?.mean !== wait?.mean) ? "delay" : "wait";
 }
 
-/** The whole workload. */
+/** The class of all jobs. */
 export function allJobsIn(
   contenders: readonly Contender[],
   figure: keyof Waiting = "mean",

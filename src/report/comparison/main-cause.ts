@@ -10,7 +10,7 @@ export interface MainCause {
   readonly cause: keyof WaitSplit;
   /** Set if the cause is a quota or a limit that was reached while the cluster was full too. */
   readonly clusterFullToo?: true;
-  /** Such as `90 % of the wait is due to queue quotas, most of it in queue root.a`. */
+  /** Such as `90 % of the wait is due to queue quotas, above all in queue root.a`. */
   readonly text: string;
 }
 
@@ -25,8 +25,8 @@ const phrases: Readonly<Record<WaitCause, string>> = {
 };
 
 /**
- * Finds the cause with the largest share of the waits in some runs. Returns undefined if no job
- * waited, or if the results are from a release that did not split waits by cause.
+ * Finds the main cause of the waits in some runs. Returns undefined if no job waited, or if the
+ * results are from a release that did not split waits by cause.
  *
  * @param path  the only queue to look at; absent: all
  */

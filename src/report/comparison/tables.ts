@@ -27,7 +27,7 @@ import {
   runMeasures,
 } from "./measures.js";
 
-/** A table of a comparison, for the terminal and the page. */
+/** A table of a comparison. */
 export interface ComparisonTable {
   readonly title: string;
   readonly columns: readonly Column[];
@@ -76,7 +76,6 @@ interface Figure {
   readonly isAlwaysShown?: true;
 }
 
-/** Returns the possible columns of the whole cluster's table. */
 const runFigures = (utilisation: Measure): readonly Figure[] => [
   { title: "rejected", measure: runMeasures.rejected, render: renderNumber },
   { title: "unfinished", measure: runMeasures.unfinished, render: renderNumber },
@@ -90,7 +89,7 @@ const runFigures = (utilisation: Measure): readonly Figure[] => [
   { title: "fairness", measure: runMeasures.jain, render: percent },
 ];
 
-/** The legend text of the columns whose titles do not explain them, by title. */
+/** The legend's lines, by column title. */
 const meanings: ReadonlyMap<string, string> = new Map([
   ["starved", "jobs that never ran, or waited over a day and over ten times their run time"],
   ["slowdown", "the mean of a job's time from submission to end, divided by its run time"],
@@ -125,10 +124,7 @@ export function causeTable(contenders: readonly Contender[]): ComparisonTable[] 
   return [{ title: "why jobs waited", columns: [...labels.columns, ...titles.map(right)], rows }];
 }
 
-/**
- * Builds a table with one row per setting. Its first columns name the setting, and then each figure
- * has a column. Without figures, there is no table.
- */
+/** Builds a table with one row per setting, and a column for each figure. */
 function tableBySetting(
   title: string,
   contenders: readonly Contender[],
@@ -147,7 +143,6 @@ function tableBySetting(
   return [{ title, columns, rows, legend }];
 }
 
-/** Builds the table of the utilisation of each Slurm partition, if the runs have several. */
 function partitionTable(contenders: readonly Contender[]): ComparisonTable[] {
   const all = contenders.flatMap(({ runs }) => runs[0]?.utilisation.window?.partitions ?? []);
   const titleOf = ({ name, resource }: (typeof all)[number]): string => `${name} (${resource})`;
@@ -162,10 +157,7 @@ function partitionTable(contenders: readonly Contender[]): ComparisonTable[] {
   return tableBySetting("utilisation by partition", contenders, figures);
 }
 
-/**
- * Builds the table that compares the waits recorded in a job log with the simulated ones, if the
- * log has any. It shows the first run of `contender`, the setting that stands for the real cluster.
- */
+/** Builds the table that compares the waits recorded in a job log with the simulated ones. */
 function calibrationTable(contender: Contender | undefined): ComparisonTable[] {
   const run = contender?.runs[0];
   if (run?.calibration === undefined) return [];
@@ -181,9 +173,7 @@ function calibrationTable(contender: Contender | undefined): ComparisonTable[] {
   return [{ title: `calibration of ${contender?.settings}`, columns, rows }];
 }
 
-/**
- * Builds the table of what interruptions cost each queue under one setting, if they cost anything.
- */
+/** Builds the table of what interruptions cost each queue under one setting. */
 function costTable(contender: Contender, resource: string): ComparisonTable[] {
   if (!contender.runs.some(({ queues }) => queues?.some(hasCost))) return [];
   const titles = [
@@ -217,7 +207,6 @@ function renderDuration(mean: number | null): string {
   return mean === null ? "-" : renderShortDuration(mean);
 }
 
-/** Formats a mean with at most one decimal below 10, and with none from 10 on. */
 function renderNumber(mean: number | null): string {
   if (mean === null) return "-";
   return String(mean < 10 ? Math.round(mean * 10) / 10 : Math.round(mean));

@@ -30,21 +30,18 @@ interface Assessment {
   readonly overall: Change | undefined;
   /** The sizes and queues whose delay falls by a minute or more, unless that is insignificant. */
   readonly gains: readonly Change[];
-  /** The sizes and queues whose delay rises by a minute or more, unless that is insignificant. */
+  /** Likewise, those whose delay rises. */
   readonly losses: readonly Change[];
   /** Losses that are not significant, but too large to ignore. */
   readonly risks: readonly Change[];
 }
 
-/** Returns the whole verdict: any reasons to distrust it, and then the findings, one per line. */
+/** Returns the whole verdict, with one caveat or finding per line. */
 export function verdictOf(comparison: Comparison): string {
   return [...caveatsOf(comparison), ...findingsOf(comparison)].join("\n");
 }
 
-/**
- * Lists the findings: the nodes that settings add or remove, each setting against the baseline, the
- * causes of the waits that remain, the queues that lose, and last the conclusion.
- */
+/** Lists the findings. The last one is the conclusion. */
 export function findingsOf(comparison: Comparison): string[] {
   const { contenders } = comparison;
   const eligible = eligibleOf(contenders);
@@ -109,7 +106,6 @@ function assess(from: Contender, to: Contender): Assessment {
   };
 }
 
-/** Describes an eligible setting against the baseline: first all jobs, and then the classes. */
 function describeRanked(base: Contender, other: Contender): string {
   const { overall, gains, losses, risks } = assess(base, other);
   const noun = criterionOf([base, other]);
@@ -155,9 +151,8 @@ function remainingCause(from: Contender, to: Contender): string[] {
 }
 
 /**
- * Returns the sentences that name every queue that loses under `to`: first those that finish fewer
- * jobs or wait longer, and then those whose longer wait is not significant. If no queue loses, it
- * says so, but only if that is known for all queues.
+ * Returns the sentences that name every queue that loses under `to`. If no queue loses, it says so,
+ * but only if that is known for all queues.
  */
 function worseOff(from: Contender, to: Contender): string[] {
   const changes = jobClassesIn([from, to])
@@ -246,12 +241,10 @@ function renderChange({ name, before, after }: Change): string {
   return `${name} (${[before, after].map(renderShortDuration).join(" to ")})`;
 }
 
-/** Joins items as in `a, b and c`. */
 function join(items: readonly string[]): string {
   return new Intl.ListFormat("en-GB").format(items);
 }
 
-/** Says that a setting is not ranked, because it finishes fewer jobs than the baseline. */
 function describeUnranked(base: Contender, other: Contender): string {
   const mean = (measure: Measure, of = other): number => Number(meanOf(of, measure)?.toFixed(1));
   const done = `${count(mean(jobsDone), "job")} instead of ${mean(jobsDone, base)}`;
@@ -259,7 +252,6 @@ function describeUnranked(base: Contender, other: Contender): string {
   return `${other.settings} is not ranked: it finishes ${done} (${rest}).`;
 }
 
-/** Returns the last sentence of the verdict: the winner, or why there is none. */
 function conclusion(comparison: Comparison): string {
   const { contenders, seeds } = comparison;
   const [first, second] = eligibleOf(contenders);

@@ -22,7 +22,6 @@ export class DomainCounter {
     private readonly extraLevels: readonly string[],
   ) {}
 
-  /** Records an allocation that has ended. */
   add({ job, nodeID, placeholder, end }: Stay): void {
     if (this.extraLevels.length + configuredLevels(this.config).length === 0) return;
     if (placeholder || end !== "ended" || !job.gang || memberCount(job) < 2) return;

@@ -133,7 +133,6 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
   };
 }
 
-/** Returns a job's bounded slowdown; the list is empty if the job did not finish. */
 function slowdownOf(job: JobRecord): number[] {
   const { submittedAt, endedAt } = job;
   const delay = delayOf(job);
@@ -151,7 +150,6 @@ function isStarved({ outcome, submittedAt, startedAt, endedAt }: JobRecord): boo
   return waited > day && waited > 10 * ((endedAt ?? startedAt) - startedAt);
 }
 
-/** Averages the stranded fraction of the capacity over time; 0 without samples. */
 function strandedOf(samples: readonly Sample[]): number {
   const mean = timeAverage(samples, ({ stranded, capacity }) => stranded / Math.max(1, capacity));
   return roundRatio(mean ?? 0);

@@ -21,7 +21,7 @@ export function totalCausesOf(items: readonly WaitCauses[]): WaitCauses {
   return recordCauses((cause) => sumOf(items.map((item) => timeIn(item, cause))));
 }
 
-/** The whole wait. */
+/** The whole wait, in ms. */
 export function waitIn(causes: WaitCauses): number {
   return sumOf(waitCauses.map((cause) => timeIn(causes, cause)));
 }

@@ -4,7 +4,6 @@ import { delayOf } from "../metrics/preemption-cost.js";
 import { type ReportedJob, waitOf } from "../reported-job.js";
 import { type Columns, outcomes } from "./page-data.js";
 
-/** The page columns that describe jobs. */
 type JobColumns = Pick<Columns, Extract<keyof Columns, `job${string}`>>;
 
 /** Interns strings, numbered in order of first appearance. */
@@ -16,7 +15,6 @@ export class StringTable {
     return this.numbers.getOrInsert(text, this.numbers.size);
   }
 
-  /** All strings, by index. */
   list(): string[] {
     return [...this.numbers.keys()];
   }

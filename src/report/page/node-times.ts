@@ -2,13 +2,11 @@ import type { Millis } from "../../core/base/time.js";
 import type { Quantity } from "../../core/model/resources/resources.js";
 import type { Columns } from "./page-data.js";
 
-/** The page columns that describe nodes. */
 type NodeColumns = Pick<
   Columns,
   "nodeCapacity" | "capacity" | "capacityAt" | Extract<keyof Columns, `away${string}`>
 >;
 
-/** A node seen during the run. */
 interface NodeEntry {
   readonly number: number;
   /** Its peak capacity. */
@@ -17,7 +15,6 @@ interface NodeEntry {
   awaySince: Millis | null;
 }
 
-/** A period during which a node was absent. */
 interface Absence {
   readonly node: number;
   readonly from: Millis;

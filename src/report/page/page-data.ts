@@ -6,8 +6,6 @@
 // Columns with the same prefix form one table, and have one element per row. They refer to names by
 // their index in the head's lists. For example, job 7 has the id `head.jobs[7]`, was submitted at
 // `jobSubmitted[7]`, and belongs to the queue `head.queues[jobQueue[7]]`.
-//
-// A bar shows an allocation on the timeline.
 
 import type { Millis } from "../../core/base/time.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
@@ -99,8 +97,8 @@ export const columnNames = Object.freeze([
   "awayNode",
   "awayFrom",
   "awayLasts",
-  // Bars are in the order of their release. Consecutive allocations of a job on one node share a
-  // bar if their times and their ends are equal.
+  // A bar shows an allocation on the timeline. Bars are in the order of their release. Consecutive
+  // allocations of a job on one node share a bar if their times and their ends are equal.
   "barJob",
   "barNode",
   // When the bar's pods were placed.

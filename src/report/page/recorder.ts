@@ -11,7 +11,6 @@ import { type Columns, kindOf } from "./page-data.js";
 /** More bars than this would overload a browser. */
 const maxBars = 4_000_000;
 
-/** The page columns that describe allocations. */
 type BarColumns = Pick<Columns, Extract<keyof Columns, `bar${string}`>>;
 
 /** The part of a workload that a recorder needs. Jobs may be appended during recording. */

@@ -1,7 +1,6 @@
 import type { Sample } from "../sample.js";
 import type { Columns, PageReason } from "./page-data.js";
 
-/** The page columns that come from samples. */
 type SampleColumns = Pick<
   Columns,
   Extract<keyof Columns, `sample${string}`> | "queueEntitled" | "waiting"

@@ -1,6 +1,5 @@
-// Builds the data of a report from the calls of a scheduler, whether live or replayed from a
-// recording. A simulation knows its jobs in advance. Here they have to be reconstructed from what
-// goes into and comes out of `advance`.
+// A simulation knows its jobs in advance. For a report on a scheduler, whether live or replayed
+// from a recording, they have to be reconstructed from what goes into and comes out of `advance`.
 //
 // For each call, the user calls `waitUntil` before `advance`, and `hear` after it. At the end,
 // `record` returns the same kind of result as a simulation, for `summarize` or `writeReport`. Times
@@ -44,9 +43,8 @@ export class Follower implements Scene {
   private readonly cluster: RecordedNodes;
   private readonly past: PastJobs;
   private readonly sampler: Sampler;
-  /** The node filters and scores from the last `waitUntil`. */
+  /** The callbacks from the last `waitUntil`. */
   private host: HostCallbacks = {};
-  /** The totals for the result: new allocations, requests, and calls of the scheduler. */
   private placements = 0;
   private requests = 0;
   private calls = 0;
@@ -144,7 +142,6 @@ export class Follower implements Scene {
     this.state = state;
   }
 
-  /** Adds or updates all nodes of a partition, with their labels. */
   private setNodes(partition: Partition | undefined): void {
     for (const { id, total, attributes } of partition?.nodes.rows() ?? []) {
       if (!attributes[downLabel]) this.cluster.set(id, total);
@@ -212,7 +209,6 @@ export class Follower implements Scene {
     this.sampler.onProgress(moment);
   }
 
-  /** Applies the addition, resizing or removal of a node, and ignores all other node events. */
   private applyNodeEvent({
     partitionName,
     objectID: id,

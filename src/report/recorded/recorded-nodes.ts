@@ -39,12 +39,10 @@ export class RecordedNodes {
     this.capacities.delete(id);
   }
 
-  /** Counts a new allocation. */
   take(_: string, size: Resources): void {
     this.meter.hold(amountOf(size, this.resource), this.world.now);
   }
 
-  /** Counts a release. */
   free(_: string, size: Resources): void {
     this.meter.hold(-amountOf(size, this.resource), this.world.now);
   }

@@ -12,7 +12,7 @@ interface Wanted {
 export class TaskGroups implements Pick<JobSeen, "groups"> {
   private readonly byKind = new Map<string, Wanted & { seen: MemberSeen }>();
 
-  /** By name. */
+  /** The groups, sorted by name. */
   get groups(): readonly MemberSeen[] {
     const seen = [...this.byKind.values()].map((kind) => kind.seen);
     return seen.sort(ascending(({ name }) => name));
@@ -49,13 +49,12 @@ export class TaskGroups implements Pick<JobSeen, "groups"> {
     return kind.seen;
   }
 
-  /** A member was lost before it finished. */
+  /** Stops counting a member that was lost before it finished. */
   lose({ name, size }: MemberSeen): void {
     const kind = this.byKind.get(keyOf(name, size));
     if (kind !== undefined) kind.members -= 1;
   }
 
-  /** How many placeholders and members were asked for in the present attempt. */
   get wanted(): Readonly<Wanted> {
     const sum = { members: 0, placeholders: 0 };
     for (const { members, placeholders } of this.byKind.values()) {

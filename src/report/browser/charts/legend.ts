@@ -1,6 +1,6 @@
 import { make } from "../dom.js";
 
-/** A legend entry. */
+/** How a legend shows one series of a chart. */
 export interface Entry {
   readonly name: string;
   /** A CSS custom property. */

@@ -22,7 +22,6 @@ export interface Layer extends Entry {
   readonly isCapped?: boolean;
 }
 
-/** The content of a stacked step chart. */
 interface StackPlan {
   /** The accessible name. */
   readonly label: string;
@@ -30,7 +29,6 @@ interface StackPlan {
   readonly height: number;
   /** Stacked areas, from the bottom up. */
   readonly layers: readonly Layer[];
-  /** Lines that are drawn over the areas, and are not stacked. */
   readonly lines: readonly Layer[];
   /** Formats an amount for the axis and the legend. */
   readonly render: (value: number) => string;
@@ -82,8 +80,8 @@ export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartCont
 }
 
 /**
- * Returns the upper edge of each layer, which is its values plus the upper edge of the layer below.
- * `values` has one array for each layer, and then one for each line.
+ * Returns the upper edge of each layer. `values` has one array for each layer, and then one for
+ * each line.
  */
 function stack(layers: readonly Layer[], values: readonly Float64Array[]): Float64Array[] {
   let top = new Float64Array(values[0]?.length ?? 0);
@@ -135,7 +133,6 @@ function lineSeries(theme: Theme, { colour, look = "line" }: Entry): uPlot.Serie
   return { ...stepSeries, stroke: () => theme.colour(colour), width: 1.5, dash: dashes[look] };
 }
 
-/** The uPlot style of an area: a solid or striped fill without an outline. */
 function areaSeries(theme: Theme, { colour, look }: Entry): uPlot.Series {
   return {
     ...stepSeries,
@@ -147,10 +144,7 @@ function areaSeries(theme: Theme, { colour, look }: Entry): uPlot.Series {
   };
 }
 
-/**
- * Returns a fill of diagonal stripes in the colour `ink` on the colour `paper`, from a tile of 6 by
- * 6 CSS pixels. Returns plain `ink` if the browser cannot make the pattern.
- */
+/** Returns a fill of diagonal stripes, or plain `ink` if the browser cannot make the pattern. */
 function stripes(
   target: CanvasRenderingContext2D,
   ink: string,

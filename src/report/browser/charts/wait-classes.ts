@@ -12,7 +12,7 @@ export interface WaitClass {
   readonly name: string;
   /** The rank of its colour, if other charts have one for it. */
   readonly hue?: number;
-  /** Excludes rejected jobs. */
+  /** The number of jobs, without the rejected ones. */
   readonly jobs: number;
   /** The waits of the jobs that started, ascending. */
   readonly waits: Float64Array;
@@ -51,7 +51,7 @@ export function bySource(data: PageData): WaitClass[] {
   const { calibration } = data.head.summary.total;
   const { jobWait, jobRecordedWait, jobSubmitted } = data.columns;
   const from = calibration?.beforeWindow ? (data.head.summary.utilisation.window?.from ?? 0) : 0;
-  // A job is left out if it lacks either wait (-1), or was submitted before `from`.
+  // A missing wait is -1, and the class -1 leaves a job out.
   const classOf = (job: number): number =>
     Math.min(jobWait[job] ?? -1, jobRecordedWait[job] ?? -1, (jobSubmitted[job] ?? 0) - from) < 0
       ? -1

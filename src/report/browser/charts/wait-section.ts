@@ -29,7 +29,7 @@ const ticksMs = [1, 10, 60, 600, 3600, 21_600, 86_400, 604_800, 6_048_000].map((
 /** The dash pattern of each curve. Classes beyond these seven appear only in the table. */
 const dashes: readonly number[][] = [[], [10, 4], [3, 3], [14, 4, 3, 4], [6, 6], [1, 5], [20, 5]];
 
-/** Fills the section with the chart, its table, and the drop-down list that chooses the split. */
+/** Fills the section on waits. */
 export function fillWaits(host: HTMLElement, data: PageData, theme: Theme): void {
   const box = make("div");
   const sources = bySource(data);
@@ -80,7 +80,7 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
   theme.onChange(() => chart.redraw(false, true));
 }
 
-/** `maxX` is the logarithm of the longest wait on the axis. */
+/** Builds the chart's options. `maxX` is the logarithm of the longest wait on the axis. */
 function optionsOf(
   classes: readonly WaitClass[],
   maxX: number,

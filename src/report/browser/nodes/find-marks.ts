@@ -2,7 +2,7 @@ import { type Mark, markOf, rareMarks } from "./marks.js";
 import { firstAt, type NodeBars, nodeOf } from "./node-bars.js";
 import type { Viewport } from "./raster.js";
 
-/** A mark and its position. */
+/** A mark on the timeline. */
 export interface PlacedMark {
   readonly mark: Mark;
   readonly at: number;
@@ -51,7 +51,7 @@ export function marksIn(
   return [...found.values()];
 }
 
-/** The middle between the first and the last lane. */
+/** The middle between the first and the last lane of a bit mask. */
 function middleOf(taken: number): number {
   const first = 31 - Math.clz32(taken & -taken);
   return (first + 32 - Math.clz32(taken)) / 2;

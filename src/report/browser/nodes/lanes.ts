@@ -3,7 +3,6 @@ import type { NodeBars } from "./node-bars.js";
 /** The most lanes for a node's capacity, and the most extra ones. Together they fill a bit mask. */
 const maxLanes = 16;
 
-/** The fields of the bars that lane assignment needs. */
 type Bars = Pick<NodeBars, "starts" | "job" | "from" | "to" | "amount">;
 
 /** The lanes for a node's capacity: one per device or core of the largest node, up to a limit. */

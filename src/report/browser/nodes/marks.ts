@@ -3,7 +3,7 @@ import { stayEnds } from "../../page/page-data.js";
 /** How a bar ended. Each mark has its own shape, so that none depends on colour. */
 export type Mark = "takeover" | "evicted" | "lost" | "failed" | "dropped";
 
-/** Each mark with its legend label. */
+/** The marks, in the order of the legend. */
 export const marks: readonly (readonly [mark: Mark, meaning: string])[] = [
   ["takeover", "placeholder replaced"],
   ["evicted", "preempted"],

@@ -24,7 +24,7 @@ interface Absence {
   readonly to: number;
 }
 
-/** Allocations as bars, sorted by node and then by start time. */
+/** The bars of the node timeline. */
 export interface NodeBars {
   /** The number of nodes. */
   readonly nodes: number;
@@ -58,11 +58,11 @@ export interface NodeBars {
   readonly taken: Uint32Array;
   /** The bars that have one of the `rareMarks`. */
   readonly rare: Uint32Array;
-  /** The absences of the nodes that have any, by node. */
+  /** By node. */
   readonly away: ReadonlyMap<number, readonly Absence[]>;
 }
 
-/** Sorts and indexes the bars of a page's data for drawing. */
+/** Prepares a page's bars for drawing. */
 export function nodeBars(columns: Columns): NodeBars {
   const { barFrom, barIdle, barLasts, barNode, nodeCapacity } = columns;
   const { starts, order } = sortByNode(barNode, barFrom, nodeCapacity.length);
@@ -135,7 +135,6 @@ export function nodeOf({ starts }: NodeBars, bar: number): number {
   return bisect(1, starts.length - 1, (i) => (starts[i] ?? 0) <= bar) - 1;
 }
 
-/** Fills `target` so that `target[i]` is `column[order[i]]`, and returns it. */
 function gather<Numbers extends Float64Array | Int32Array | Uint32Array | Uint8Array>(
   target: Numbers,
   column: Float64Array,

@@ -27,7 +27,7 @@ const axesHeight = 50;
 /** The pointer hits a bar from this many pixels away. */
 const slackPixels = 3;
 
-/** A timeline with one row per node and one bar per allocation. */
+/** The node timeline of a report or of the playground. */
 export class NodeChart {
   private readonly rows: Rows;
   private readonly chart: uPlot;
@@ -79,7 +79,6 @@ export class NodeChart {
     });
   }
 
-  /** Whether a click is only the end of a drag. */
   private endsDrag({ clientX, clientY }: MouseEvent): boolean {
     return Math.abs(clientX + clientY - this.pressPosition) >= 5;
   }
@@ -151,9 +150,6 @@ export class NodeChart {
     });
   }
 
-  /**
-   * Highlights the bar under the pointer and shows its tooltip, or clears both if there is none.
-   */
   private followPointer({ clientX, clientY }: MouseEvent): void {
     const { left, top, width, height } = this.chart.over.getBoundingClientRect();
     const { bars, rows } = this;
@@ -185,7 +181,6 @@ export class NodeChart {
     this.chart.redraw(false);
   }
 
-  /** Handles Escape, Enter and the arrow keys. Returns false for any other key. */
   private handleKey(key: string): boolean {
     if (key === "Escape") {
       this.highlight(undefined);
@@ -201,7 +196,7 @@ export class NodeChart {
       this.bar === undefined
         ? firstVisible(bars, rows.top, charts.view.from)
         : stepFrom(bars, this.bar, key);
-    // No bar lies in that direction. The key still counts as handled, so the chart does not pan.
+    // The key still counts as handled, so that the chart does not pan.
     if (next === undefined) return true;
     this.goTo(next);
     // The view reports its change in the next frame, which hides the tooltip. So the tooltip is
@@ -245,7 +240,6 @@ export class NodeChart {
     if (bar !== undefined) this.selection.pick(this.bars.job[bar], "table");
   }
 
-  /** Zooms to all bars of the selected job, and moves the keyboard focus to the first. */
   private showSelectedJob(): void {
     const { bars } = this;
     const jobBars = barsOfJob(bars, this.selection.job);

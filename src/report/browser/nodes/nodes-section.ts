@@ -25,7 +25,6 @@ export function fillNodes(
   );
   const byJob = paintByRank((job) => job % hues, head.jobs.length);
   const legend = queueLegend(data, queues.order);
-  // With a single queue, colour by job.
   const modes = queues.order.length > 1 ? ["queue", "job"] : ["job", "queue"];
   legend.hidden = modes[0] === "job";
   const picture = new Picture(bars, charts.theme, legend.hidden ? byJob : byQueue);

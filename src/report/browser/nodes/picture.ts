@@ -10,7 +10,7 @@ import { paintBars, type Raster, rowOf, type Viewport } from "./raster.js";
 const leastCell = 11;
 /** When zoomed out, the cells grow until at most this many marks are left. */
 const mostMarks = 120;
-/** From this row height on, in CSS pixels, all kinds of marks are drawn. */
+/** From this row height on, in CSS pixels, all marks are drawn, not only the rare ones. */
 const closeRow = 12;
 
 /** A cached image of the bars, repainted only when its inputs change. */
@@ -34,7 +34,6 @@ export class Picture {
     }, signal);
   }
 
-  /** Changes the colours of the jobs. */
   recolour(paint: Uint8Array): void {
     this.paint = paint;
     this.painted = "";
@@ -67,7 +66,6 @@ export class Picture {
     this.drawMarks(context, part, raster);
   }
 
-  /** Draws the marks that show how bars ended. Thin rows get only the rare kinds. */
   private drawMarks(context: CanvasRenderingContext2D, part: Viewport, raster: Raster): void {
     const { width, ratio } = raster;
     const { row, gap } = rowOf(raster, part);

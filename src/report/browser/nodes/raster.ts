@@ -39,8 +39,7 @@ interface Strip {
 }
 
 /**
- * Repaints the whole buffer. Each strip gets the background of an empty node, then dots for the
- * periods in which its node was absent, and then its bars.
+ * Repaints the whole buffer.
  *
  * @param paint  the palette index of each job
  */
@@ -81,11 +80,9 @@ function stripsOf(raster: Raster, viewport: Viewport, { nodes, lanes }: NodeBars
   const strips: Strip[] = [];
   let current: { node: number; lane: number; first: number; end: number } | undefined;
   for (let y = 0; y < raster.height; y++) {
-    // The centre of this line, in rows. Its whole part is the node, and its fraction gives the
-    // lane.
+    // The centre of this line, in rows.
     const at = viewport.top + (y + 0.5) / row;
     const node = Math.floor(at);
-    // The lanes share the height of the row without its gap.
     const lane = Math.floor((((at - node) * row) / (row - gap)) * (lanes[node] ?? 0));
     // The line is below the last node, or in the gap between two rows.
     if (node >= nodes || lane >= (lanes[node] ?? 0)) continue;
@@ -140,7 +137,6 @@ function paintStrip(
   }
 }
 
-/** Converts a time to an x coordinate, clamped to the edges of the buffer. */
 function pixelAt({ width }: Raster, { from, to }: Viewport, instant: number): number {
   return Math.min(width, Math.max(0, Math.floor((instant - from) * (width / (to - from)))));
 }
@@ -162,8 +158,8 @@ function fill(
 }
 
 /**
- * Marks the time in which a node was absent, with a grid of dots that are 4 CSS pixels apart. It
- * clears the background, so that the node does not look idle.
+ * Draws a grid of dots over the time in which a node was absent. It clears the background, so that
+ * the node does not look idle.
  */
 function dot(
   { pixels, width, ratio }: Raster,
@@ -182,7 +178,7 @@ function dot(
   }
 }
 
-/** Fills a part of a strip with diagonal stripes: 2 dark CSS pixels, and then 4 light ones. */
+/** Fills a part of a strip with diagonal stripes. */
 function stripe(
   { pixels, width, ratio }: Raster,
   strip: Strip,

@@ -1,6 +1,6 @@
 import { make } from "../dom.js";
 
-/** A tooltip. */
+/** The tooltip of the node timeline. */
 export class Tooltip {
   private readonly box = make("div", { class: "tip", hidden: "" });
 

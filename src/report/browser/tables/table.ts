@@ -40,7 +40,7 @@ const batchSize = 25;
 /** A cell with more characters than this is folded, if its column has a `summary`. */
 const maxUnfoldedLength = 160;
 
-/** A searchable, sortable table that renders its rows as they are scrolled into view. */
+/** A table that renders its rows as they are scrolled into view. */
 export class Table {
   /** The rows that match the search, in their sorted order. */
   private rows: Uint32Array;
@@ -51,9 +51,8 @@ export class Table {
   private readonly box = make("div", { class: "wide long", tabindex: "0" });
   private readonly count = make("output", { class: "hint" });
   private readonly input = make("input", { type: "search", spellcheck: "false" });
-  /** The header cell of each column. */
   private readonly heads: readonly HTMLElement[];
-  /** The current order, where 1 is ascending and -1 descending. Undefined: the original order. */
+  /** Undefined: the rows are in their original order. */
   private sorted: { column: Column; direction: 1 | -1 } | undefined;
   /** The position in `rows` of the first rendered row. */
   private first = 0;
@@ -116,7 +115,7 @@ export class Table {
   }
 
   /**
-   * Applies the search and the sort order, updates the count, and renders the first rows.
+   * Applies the search and the sort order, and renders the first rows.
    *
    * @param unlisted  rows to show in addition, although `isListed` excludes them
    */
@@ -148,7 +147,7 @@ export class Table {
     // Less than one boxful is left below the visible rows.
     if (box.scrollTop + 2 * box.clientHeight > box.scrollHeight)
       body.append(...this.render(end, end + batchSize));
-    // Rows are missing above only after `reveal`. They are added within half a boxful of the top.
+    // Rows are missing above only after `reveal`.
     if (first === 0 || box.scrollTop > box.clientHeight / 2) return;
     // Keeping the distance to the bottom keeps the visible rows still while rows are added above.
     const below = box.scrollHeight - box.scrollTop;

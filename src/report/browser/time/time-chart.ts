@@ -18,7 +18,6 @@ export interface ChartPlan {
   /** The accessible name. */
   readonly label: string;
   readonly height: number;
-  /** The data for a period. */
   readonly dataIn: (from: number, to: number) => uPlot.AlignedData;
   readonly series: readonly uPlot.Series[];
   readonly yAxes: readonly uPlot.Axis[];

@@ -24,7 +24,6 @@ export class View {
     this.rows = new Rows(nodes);
   }
 
-  /** Whether the whole run is visible, on all nodes. */
   get isWhole(): boolean {
     return this.from <= 0 && this.to >= this.end && this.rows.isWhole;
   }
