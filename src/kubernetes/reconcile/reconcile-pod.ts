@@ -1,5 +1,3 @@
-// Keeps the scheduling core's view of one pod in step with the cluster.
-//
 // `desiredState` says how the core should know the pod, and `differenceTo` returns the requests
 // that lead there. For example, a pending pod goes from `nothing` to `ask`. The core places it, and
 // `recordPlacement` makes it an `allocation` whose binding is due. When it ends, it is released.
@@ -60,8 +58,7 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
   // `slot.nodeName` is set only from the slot's placement until its pod appears, so it means "this
   // slot awaits its pod". A tenant could take that slot with a pod that copies the placeholder's
   // name and marker. An unbound pod is certainly such a copy in two cases. A virtual slot never
-  // gets a pod. And with the setting `startGate: "fit"`, ganger creates the pod already bound to
-  // its node.
+  // gets a pod, and with the start gate `fit`, ganger creates the pod already bound.
   const isForged =
     slot?.nodeName !== undefined &&
     facts.nodeName === null &&
@@ -77,10 +74,7 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
   }
 }
 
-/**
- * Records that the core has placed a pod, or has accepted a bound one. An unbound pod then waits in
- * `book.bindings` to be bound.
- */
+/** Records that the core has placed a pod, or has accepted a bound one. */
 export function recordPlacement(book: ClusterBook, pod: Pod, nodeName: string): void {
   if (pod.inCore.as === "foreign") {
     book.answers.push(releaseForeign(pod));
@@ -127,7 +121,6 @@ function desiredState(book: ClusterBook, pod: Pod): InCore {
   return pod.refusal === null ? { as: "ask" } : nothing;
 }
 
-/** Returns the requests that take a pod from its present state in the core to the desired one. */
 function differenceTo(book: ClusterBook, pod: Pod, desired: InCore): readonly Request[] {
   const { inCore } = pod;
   switch (desired.as) {
@@ -149,7 +142,6 @@ function differenceTo(book: ClusterBook, pod: Pod, desired: InCore): readonly Re
 
 function differenceToAsk(book: ClusterBook, pod: Pod): readonly Request[] {
   const { inCore, sent, facts, isStale } = pod;
-  // With a node in the core, the binding is under way.
   if ("nodeName" in inCore) return [];
   if (inCore.as === "nothing") return [ask(book, pod)];
   // Before a failover, ganger may have evicted victims for this pod. Its ask forbids further
@@ -162,7 +154,6 @@ function differenceToAsk(book: ClusterBook, pod: Pod): readonly Request[] {
 
 function differenceToAllocation(book: ClusterBook, pod: Pod, nodeName: string): readonly Request[] {
   const { inCore, sent, facts } = pod;
-  // The pod was bound to another node than the core had chosen.
   const isElsewhere = inCore.as === "allocation" && inCore.nodeName !== nodeName;
   // A terminating member no longer counts for its gang, so the core must hear of it.
   const isStopping = facts.isLeaving && !sent.isLeaving && pod.application?.isGang;

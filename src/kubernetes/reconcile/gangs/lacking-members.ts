@@ -27,7 +27,6 @@ import { withClaimsOf } from "./claimed-devices.js";
 import { findLastGang } from "./find-gang.js";
 import { selectAmong } from "./minimum.js";
 
-/** The members of a gang, by whether capacity is set aside for them. */
 interface Members {
   /** Placed, terminating, or lost with their place held. */
   readonly covered: readonly PodFacts[];
@@ -64,9 +63,7 @@ export function findGaps(
   return gaps.slice(app.placeholders.size);
 }
 
-/** Divides the members of an application into the covered and the pending ones. */
 function membersOf(book: ClusterBook, app: Application): Members {
-  // Pods that were evicted in order to move, and so have no `lostAt`, are left out.
   const covered = [...(app.expected?.values() ?? [])].flatMap(({ facts, lostAt }) =>
     lostAt === undefined ? [] : facts,
   );
@@ -82,10 +79,6 @@ function membersOf(book: ClusterBook, app: Application): Members {
   return { covered, pending: pending.filter(({ isLeader }) => !(isLeader && hasLeader)) };
 }
 
-/**
- * The gaps of a gang that is no tree: the pending pods of its minimum, and then a made-up pod for
- * each member that is still missing.
- */
 function gapsOfGang(
   book: ClusterBook,
   app: Application,
@@ -113,8 +106,7 @@ function gapsOfGang(
 }
 
 /**
- * Lists the gaps of a tree. There are none if the covered and succeeded pods make up the minimum of
- * the whole tree.
+ * Lists the gaps of a tree.
  *
  * For example, a tree needs 2 of its 3 groups of 4 pods. Group A has 4 bound pods, B has 2 bound
  * pods and a pending one, and C has none. The gaps are B's pending pod and a copy of a pod of B.
@@ -210,8 +202,6 @@ function workerAmong(
 ): PodFacts | undefined {
   const like = pods.find(({ isLeader }) => !isLeader) ?? pods[0];
   if (!like?.isLeader || count === 0) return like;
-  // Only a leader exists. The workers share what is left of `minResources`. If nothing is left,
-  // each is taken to be as large as the leader.
   const stated = findRoot(book, like)?.minResources ?? {};
   const rest = excessOf(stated, sumOf(present.map(({ resources }) => resources)));
   const share = isZero(rest) ? like.resources : shareOf(rest, count);
@@ -224,7 +214,7 @@ function workerAmong(
 /**
  * Replaces gaps by pods of the Jobs that will fill them, and drops the gaps that no Job will fill.
  * For example, a gang lacks 2 members, but its only Job has a size of 4 and 3 covered pods. That
- * Job will create one pod, so one gap remains. The result is never longer than `gaps`.
+ * Job will create one pod, so one gap remains.
  */
 function assignToJobs(
   { jobs }: ClusterBook,
@@ -268,7 +258,6 @@ function inUnknownJob(pod: PodFacts): PodFacts {
   return { ...pod, controller: unknownJob, labels, constraints: { ...pod.constraints, affinity } };
 }
 
-/** Repeats a pod `count` times. The list is empty without a pod, or for a negative count. */
 function times(count: number, pod: PodFacts | undefined): readonly PodFacts[] {
   return pod === undefined ? [] : Array(Math.max(0, count)).fill(pod);
 }

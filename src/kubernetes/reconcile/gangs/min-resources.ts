@@ -27,7 +27,7 @@ export function minResourcesOf(book: ClusterBook, app: Application): Resources {
   return findRoot(book, firstOf(app))?.minResources ?? noResources;
 }
 
-/** What its `minResources` leave for the members that have not succeeded. */
+/** What a gang's `minResources` leave for the members that have not succeeded. */
 export function unfinishedResourcesOf(book: ClusterBook, app: Application): Resources {
   const done = [...book.succeeded.get(app.id)].map(({ facts }) => facts.resources);
   return excessOf(minResourcesOf(book, app), sumOf(done));
@@ -35,7 +35,7 @@ export function unfinishedResourcesOf(book: ClusterBook, app: Application): Reso
 
 /**
  * Passes `minResources` on to the core if the known members request less, as those of a Spark
- * driver do. A new leader also holds again what the previous one held, which no object shows.
+ * driver do. A new leader also holds again what the previous one held.
  */
 export function planRemainder(
   book: ClusterBook,

@@ -33,7 +33,10 @@ export function resolveTopology(
   };
 }
 
-/** Tier 1 is the narrowest level. A name is a label key, with or without its prefix. */
+/**
+ * Finds the level of a Volcano tier. Tier 1 is the narrowest. A name is a label key, with or
+ * without its prefix.
+ */
 function findTier(levels: readonly string[], tier: number | string): string | undefined {
   if (typeof tier === "number") return levels[levels.length - tier];
   return levels.find((key) => key === tier || key.endsWith(`/${tier}`));

@@ -23,7 +23,7 @@ export interface GroupNode {
   readonly isWhole?: boolean | undefined;
 }
 
-/** Selects pods. */
+/** A condition on the pods of a tree, such as being bound. */
 export type PodTest = (pod: PodFacts) => boolean;
 
 /** The pods of a group and of its descendants. */

@@ -71,7 +71,6 @@ function largestSizeOf({ minMember, children, minTotalMembers }: GroupNode): num
   return Math.max(size, minTotalMembers);
 }
 
-/** Builds the tree below the group `top`, and puts each pod into its group. */
 function buildTree(
   book: ClusterBook,
   top: PodGroupFacts,
@@ -90,7 +89,6 @@ function buildTree(
     const minimum = gang?.taskGroups[0]?.minMember ?? 1;
     const settings = { topology: gang?.topology, isWhole: gang?.disruption === "gang" };
     if (format !== "composite") return { ...leafOf(name, byGroup.get(key), minimum), ...settings };
-    // Groups below the greatest supported depth are left out.
     const children = [...(depth < maxGroupDepth ? book.childGroups.get(key) : [])]
       .flatMap((child) => book.podGroups.get(child) ?? [])
       .map((child) => nodeOf(child, depth + 1));
@@ -103,8 +101,6 @@ function buildTree(
 /**
  * The tree of a PodGroup of KAI or Volcano. Its root needs all its children: the listed subgroups
  * together, each policy, and the pods outside any subgroup.
- *
- * @param warnings  receives a sentence for each setting that is ignored
  */
 function subgroupTreeOf(
   { name, gang }: PodGroupFacts,
@@ -136,7 +132,6 @@ function subgroupTreeOf(
   }
   // With KAI, a pod outside the listed subgroups may have named one that does not exist.
   if (subgroups.listed.length > 0) warnings.push(...warnOfUnknownSubgroups(own));
-  // Each undivided task gets a leaf.
   const wholeTasks = tasks.filter((task) => !dividedTasks.has(task.name));
   // The key is the name of such a task. For a pod without one, it is `true` if the pod is the
   // workload's leader, which the gang needs, and `false` for any other, which is optional.
@@ -163,10 +158,7 @@ function subgroupTreeOf(
 /** Pods by the name of their subgroup; under undefined, those that are in none. */
 type PodsBySubgroup = ReadonlyMap<string | undefined, readonly PodFacts[]>;
 
-/**
- * The subtree of the subgroups that a PodGroup of KAI lists. A parent needs all its children,
- * unless it states `minSubgroups`.
- */
+/** The subtree of the subgroups that a PodGroup of KAI lists. */
 function listedTreeOf(
   groupName: string,
   { listed, minSubgroups }: Subgroups,

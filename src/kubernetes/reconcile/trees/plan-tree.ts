@@ -1,7 +1,6 @@
-// Turns a tree of groups (a CompositePodGroup, or a PodGroup with subgroups) into a plan for the
-// scheduling core. Each group becomes a task group that names its parent. The shim only checks that
-// enough pods exist; the core decides which groups fit and start. Unlike a plain gang, a tree gets
-// no placeholders for missing members.
+// Each group of a tree (a CompositePodGroup, or a PodGroup with subgroups) becomes a task group
+// that names its parent. The shim only checks that enough pods exist; the core decides which groups
+// fit and start. Unlike a plain gang, a tree gets no placeholders for missing members.
 //
 // For example, a tree needs 2 of its 3 groups of 4 pods. It waits until two groups have all their
 // pods. It is then declared with `minGroups: 2` and three task groups with `minMember: 4`. Once a
@@ -79,9 +78,7 @@ export function planTree(
   };
 }
 
-/** What `declareTree` needs besides the tree. */
 interface Context {
-  /** The pods of the present run that have succeeded. */
   readonly successes: ReadonlySet<PodFacts>;
   /** Whether a pod has succeeded, is bound or can be scheduled. */
   readonly isPresent: PodTest;
@@ -168,8 +165,6 @@ function withPodSets(root: GroupNode, warn: Report): GroupNode {
     const pods = podsWithin(group);
     const podSet = pods.find((pod) => pod.podSet !== undefined)?.podSet;
     if (podSet === undefined) return group;
-    // This group mixes pod sets, so only its descendants can get their requests. The pods that are
-    // directly in the group lose theirs, which deserves a warning.
     if (pods.some((pod) => pod.podSet?.name !== podSet.name)) {
       if (group.pods.some((pod) => pod.podSet !== undefined))
         warn(`Kueue's topology request is ignored in ${group.subject}: its pod sets differ.`);
@@ -185,10 +180,7 @@ function withPodSets(root: GroupNode, warn: Report): GroupNode {
   return visit(root);
 }
 
-/**
- * Whether the start of the minimum fixes a domain that further children will have to join. That is
- * so if a parent with a topology request has optional descendants, or if more subgroups may appear.
- */
+/** Whether the start of the minimum fixes a domain that further children will have to join. */
 function fixesDomain(root: GroupNode, { groups }: GroupTree): boolean {
   // Volcano's policies derive subgroups from the labels of pods, so new pods can add subgroups.
   const mayGrow = groups.some(({ subgroups }) => subgroups?.policies.length);

@@ -67,7 +67,6 @@ export function selectFirstBindings(
   return submission.hasBound ? undefined : null;
 }
 
-/** Whether some pods of a tree, with those that have succeeded, make up its minimum. */
 function hasMinimum(book: ClusterBook, tree: GroupTree, counts: (pod: Pod) => boolean): boolean {
   return typeof findMinimum(tree.root, testOf(book, tree, counts)) !== "string";
 }
