@@ -7,8 +7,8 @@ import { partitionsUnder } from "../core/model/reconfigure.js";
 import type { SchedulerState } from "../core/model/state.js";
 
 /**
- * Counts the user names in the ACLs of all queues that are not draining. A stored state with fewer
- * than its file needs a reload: releases up to 0.8 dropped names such as `1001`.
+ * Counts the user names in the ACLs of all queues that are not draining. Releases up to 0.8 dropped
+ * names such as `1001`.
  */
 export function countAclUsers({ partitions }: SchedulerState): number {
   return partitions

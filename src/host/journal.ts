@@ -50,21 +50,18 @@ const longRecovery = 100;
  */
 export class Journal {
   private callsSinceSnapshot = 0;
-  /** Whether listeners have received the responses of all stored calls. */
   private isDelivered = true;
   /** The writes of an asynchronous store that `takePending` has not handed out. */
   private pending: Promise<unknown> | undefined;
-  /** Whether an asynchronous write has failed. `close` then writes no snapshot. */
   private hasFailed = false;
   /**
    * True if the store has no snapshot, or one from which this version would not replay exactly or
-   * quickly. One is then written as soon as all calls are delivered.
+   * quickly.
    */
   private needsSnapshot = false;
   /** The state that the store holds, which the changes of the next call refer to. */
   private stored: SchedulerState | undefined;
 
-  /** @param snapshotEvery  the number of calls between two snapshots */
   constructor(
     private readonly store: Store,
     private readonly snapshotEvery: number,
@@ -171,10 +168,6 @@ export class Journal {
     return pending;
   }
 
-  /**
-   * Runs an operation of the store at once, or after the pending writes if there are any. If it
-   * returns a promise, that becomes `pending`.
-   */
   private write(operation: () => unknown): void {
     const result = this.pending === undefined ? operation() : this.pending.then(operation);
     if (!isPromiseLike(result)) return;
@@ -184,7 +177,7 @@ export class Journal {
     });
   }
 
-  /** Reads a snapshot, without upgrading its rows. Throws a `StoreFault` with its first error. */
+  /** Reads a snapshot, without upgrading its rows. */
   private restore(pieces: Iterable<string>): SchedulerState {
     const restored = restoreAsStored(pieces);
     if (restored.ok) return restored.state;
@@ -193,7 +186,6 @@ export class Journal {
     throw this.damaged(`snapshot${where}: ${issue?.message}`);
   }
 
-  /** Replays one call, and returns its response. Throws a `StoreFault` if the call is damaged. */
   private replay(replayer: Replayer, call: Call): UpdateResponse {
     let response: UpdateResponse;
     try {

@@ -59,7 +59,7 @@ export function checkNotes(notes: Notes): void {
 }
 
 /**
- * A fast path for the most frequent requests, as the schemas cost a tenth of a pool's throughput.
+ * Checks the most frequent requests without the schemas, which cost a tenth of a pool's throughput.
  * It covers the fields that the core stores without checking them.
  */
 function isWellTyped(request: Request): boolean {

@@ -1,7 +1,6 @@
-// Connects the requests for new nodes to the API server. For a gang that does not fit, the
-// scheduler asks a cluster autoscaler for spare capacity with CapacityBuffers. Such a request is a
-// *scale-up*. `ScaleUps` plans the buffers, and `BufferWriter` writes them. This file lists them,
-// and handles their failures.
+// For a gang that does not fit, the scheduler asks a cluster autoscaler for spare capacity with
+// CapacityBuffers. Such a request is a *scale-up*. `ScaleUps` plans the buffers, and `BufferWriter`
+// writes them. This file lists them, and handles their failures.
 //
 // A new leader calls `adopt` once and then `refresh` regularly.
 //
@@ -45,7 +44,6 @@ export class Autoscaling {
   readonly scaleUps: ScaleUps;
   readonly writer: BufferWriter;
   private readonly timeoutMs: Millis;
-  /** The HTTP statuses for which a warning has been logged. */
   private readonly warnedOf = new Set<number | null>();
   /** By the name of a buffer: since when it has been unready. */
   private unreadySince = new Map<string | undefined, Millis>();
@@ -136,8 +134,8 @@ export class Autoscaling {
   }
 
   /**
-   * Handles a failed write of a buffer. If the API server has denied it, the gang loses its
-   * scale-up. Other failures are at most reported, as the writer tries again.
+   * Handles a failed write of a buffer. A failure that is no denial is at most reported, as the
+   * writer tries again.
    */
   private onWriteFault(fault: ApiError, applicationID: string): void {
     // The last list may be out of date, so list again at once.
@@ -152,7 +150,6 @@ export class Autoscaling {
     this.refuse(applicationID, "the API server", fault, Date.now());
   }
 
-  /** Stops an application's scale-up for `timeoutMs`, and records the reason. */
   private refuse(applicationID: string, by: string, fault: Failure, now: Millis): void {
     const reason = `${by} refused one: ${fault.message.trim()}`;
     this.scaleUps.refusals.set(applicationID, { until: now + this.timeoutMs, reason });

@@ -19,7 +19,6 @@ export class BackOff {
     return atLeastMs + longMs * (0.5 + this.random() / 2);
   }
 
-  /** Resets the delay. */
   succeed(): void {
     this.failures = 0;
   }

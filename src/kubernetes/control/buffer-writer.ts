@@ -31,7 +31,6 @@ const role = {
   name: "ganger-autoscaling",
 };
 
-/** The most buffers that one `write` creates or updates, and the most that it deletes. */
 const maxWritesPerCall = 20;
 
 /** The longest that a withdrawal delays a binding. */
@@ -45,7 +44,6 @@ const pollMs = 100;
  */
 const lingerMs = 40_000;
 
-/** A buffer that exists. */
 interface Stored {
   object: BufferObject;
   /** Whether its PodTemplate is known to exist. */
@@ -58,7 +56,6 @@ interface Stored {
 export class BufferWriter {
   /** The buffers as last listed or written, by `namespace/name`. */
   private stored = new Map<string, Stored>();
-  /** The latest plan, by `namespace/name`. */
   private wanted = new Map<string, Buffer>();
   /** The keys to write, in order. One that has failed joins at the end, and so blocks no other. */
   private readonly due = new Set<string>();
@@ -82,7 +79,6 @@ export class BufferWriter {
     const path = `/apis/${apiVersion}/capacitybuffers?labelSelector=${selector}`;
     return this.mutex.take(async () => {
       const items = (await this.api.request<Page<BufferObject>>("GET", path)).items ?? [];
-      // Drop the buffers that are gone. The rest keep their `hasTemplate` and `unwantedSince`.
       this.stored = new Map(
         items.map((object) => [
           keyOf(object.metadata),
@@ -128,7 +124,6 @@ export class BufferWriter {
     return Promise.race([emptied, pauseFor(maxWithdrawalMs, signal)]);
   }
 
-  /** Shrinks an application's buffers, and polls until their status follows or the signal fires. */
   private async scaleToZero(applicationID: string, signal: AbortSignal): Promise<void> {
     await this.mutex.take(() => this.shrink(this.storedOf(applicationID)));
     await this.runAll(this.storedOf(applicationID), async ({ object }) => {
@@ -139,7 +134,6 @@ export class BufferWriter {
     });
   }
 
-  /** Queues the wanted buffers that are out of date, and takes the next few from that queue. */
   private takeDue(): readonly Buffer[] {
     for (const [key, buffer] of this.wanted) if (!this.isWritten(buffer)) this.due.add(key);
     const taken: Buffer[] = [];
@@ -191,7 +185,6 @@ export class BufferWriter {
     return hasStaleAttempt || (spec.replicas ?? 0) > (wanted?.replicas ?? 0);
   }
 
-  /** Whether a planned buffer exists with its template, its replicas and its attempt. */
   private isWritten(buffer: Buffer): boolean {
     const { object, hasTemplate } = this.stored.get(keyOf(buffer)) ?? {};
     if (!hasTemplate || object?.spec.replicas !== buffer.replicas) return false;
@@ -213,7 +206,6 @@ export class BufferWriter {
     return isConfirmed || !status || now >= stored.unwantedSince + lingerMs;
   }
 
-  /** Writes the planned replicas and attempt to a buffer: 0 and none if it is unwanted. */
   private async patch(stored: Stored): Promise<void> {
     const { metadata } = stored.object;
     const { replicas = 0, attempt } = this.wanted.get(keyOf(metadata)) ?? {};
@@ -224,9 +216,8 @@ export class BufferWriter {
   }
 
   /**
-   * Brings a planned buffer up to date: creates it if need be, patches it, and creates its
-   * template. A buffer starts empty and grows only by a patch. So no nodes are requested unless the
-   * scheduler may patch buffers, which it needs to withdraw them.
+   * Brings a planned buffer up to date. A buffer starts empty and grows only by a patch. So no
+   * nodes are requested unless the scheduler may patch buffers, which it needs to withdraw them.
    */
   private async put(buffer: Buffer): Promise<void> {
     const stored = this.stored.get(keyOf(buffer)) ?? { object: await this.create(buffer) };
@@ -268,7 +259,6 @@ export class BufferWriter {
     return this.api.request("POST", collectionOf(namespace), body);
   }
 
-  /** Writes all items concurrently, and reports each failed request with its application's ID. */
   private async runAll<Item extends Stored | Buffer>(
     items: readonly Item[],
     write: (item: Item) => Promise<void>,

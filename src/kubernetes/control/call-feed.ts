@@ -23,7 +23,6 @@ export class CallFeed {
     return this.currentShim().host;
   }
 
-  /** Adds a listener, and returns a function that removes it. */
   on<Kind extends keyof SchedulerEvents>(
     kind: Kind,
     listener: (event: SchedulerEvents[Kind]) => void,

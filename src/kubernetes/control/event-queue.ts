@@ -101,7 +101,7 @@ export class EventQueue {
   }
 }
 
-/** The text of the log line and the event. */
+/** Describes an overcommitted node, for the log and for its event. */
 export function renderOvercommitment(found: Overcommitment): string {
   const { nodeName, type, requested, allocatable } = found;
   const amounts = `${renderAmount(type, requested)} of ${renderAmount(type, allocatable, "down")}`;

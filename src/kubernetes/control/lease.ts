@@ -14,7 +14,6 @@ export interface LeaseOptions {
   readonly name: string;
   /** Must be unique: two processes with the same identity would both lead. */
   readonly identity: string;
-  /** Called when a request fails. */
   readonly onFault?: (fault: ApiError) => void;
   /** Default: none, so only this object renews the lease. */
   readonly backup?: LeaseBackup;
@@ -25,7 +24,6 @@ export interface LeaseOptions {
  * holder's event loop.
  */
 export interface LeaseBackup {
-  /** Called after each renewal by the holder. */
   noteRenewal(renewed: LeaseObject): void;
   /**
    * Takes the oldest renewal by the backup that has not been reported yet, and returns how long ago
@@ -144,8 +142,8 @@ export class Lease {
   }
 
   /**
-   * Whether this candidate may write the lease: it has no holder, is its own, or has been unchanged
-   * for its whole duration. It also records when each new version was first seen.
+   * Whether this candidate may write the lease. It also records when each new version was first
+   * seen.
    */
   private isFree({ metadata, spec }: LeaseObject): boolean {
     const version = metadata?.resourceVersion ?? "";
@@ -156,10 +154,7 @@ export class Lease {
     return now - this.seen.at >= (spec?.leaseDurationSeconds ?? durationMs / 1000) * 1000;
   }
 
-  /**
-   * Writes the lease with this holder, or with null releases it. It creates a Lease that does not
-   * exist, and fails with a conflict if the Lease has changed since it was read.
-   */
+  /** Writes the lease with this holder, or with null releases it. */
   private async write(holderIdentity: string | null): Promise<void> {
     const { namespace, name } = this.options;
     const { metadata, spec } = this.cached ?? {};

@@ -17,7 +17,6 @@ export function withQuery(path: string, query: string): string {
 
 /** Lists one collection page by page, with larger pages if a list expires before its last one. */
 export class Pager {
-  /** The index into `pageSizes`. */
   private level = 0;
 
   constructor(

@@ -36,7 +36,6 @@ export class Loop {
     private readonly options: LoopOptions,
   ) {}
 
-  /** Queues a change for the next reaction. */
   push(change: Change): void {
     this.changes.push(change);
     this.scheduleReaction();
@@ -48,7 +47,6 @@ export class Loop {
     this.scheduleReaction();
   }
 
-  /** Cancels all further reactions. */
   stop(): void {
     this.isRunning = false;
     this.cancelTimer?.();

@@ -10,7 +10,6 @@ import {
   waitingGangs,
 } from "./gauges.js";
 
-/** The gauges, which are computed at each scrape. */
 const gauges: readonly (readonly [
   name: string,
   help: string,
@@ -76,17 +75,15 @@ export class Metrics {
     private readonly listOthers: () => readonly Metric[] = () => [],
   ) {}
 
-  /** Records the time from the creation of a pod to its binding. */
   bound(seconds: number): void {
     this.bindings.observe(seconds);
   }
 
-  /** Records the duration of one reaction. */
   reacted(seconds: number): void {
     this.reactions.observe(seconds);
   }
 
-  /** A request to the API server failed with this status; null: there was no answer. */
+  /** Counts a failed request to the API server. A null status means that there was no answer. */
   failed(status: number | null): void {
     this.failures.add({ status: String(status ?? "none") });
   }

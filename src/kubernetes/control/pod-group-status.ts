@@ -1,10 +1,8 @@
-// Writes the scheduling condition of Kubernetes' own PodGroups and CompositePodGroups.
-//
-// The condition is False, with the pending reason of one pod, while the group waits. It becomes
-// True once the group's minimum is bound, and then stays True. Its message names the latest minimum
-// that was bound, such as "its minimum of 3 is bound". If the minimum is raised to 5, the message
-// changes only when five pods are bound. A new leader reads it to tell a growing group from one
-// that has lost pods.
+// While a group waits, its scheduling condition is False, with the pending reason of one pod. It
+// becomes True once the group's minimum is bound, and then stays True. Its message names the latest
+// minimum that was bound, such as "its minimum of 3 is bound". If the minimum is raised to 5, the
+// message changes only when five pods are bound. A new leader reads it to tell a growing group from
+// one that has lost pods.
 //
 // The members of a CompositePodGroup are other groups, so its minimum counts scheduled children.
 
@@ -32,7 +30,7 @@ const maxWritesPerCall = 20;
 /** The least time before a False condition gets another message, or a failed write is repeated. */
 const rewriteMs = 30_000;
 
-/** Keeps the scheduling condition of each native PodGroup up to date. */
+/** Writes the scheduling condition of Kubernetes' own PodGroups and CompositePodGroups. */
 export class PodGroupStatusWriter {
   /**
    * By group key: the condition that was last sent, and when. An empty message means that the write
@@ -68,7 +66,6 @@ export class PodGroupStatusWriter {
     await Promise.all(writes);
   }
 
-  /** Whether a condition must be written now, given what this writer has last sent. */
   private isDue(key: string, { status, message }: Condition, now: Millis): boolean {
     const last = this.written.get(key);
     if (last?.status !== status) return last?.status !== "True";
@@ -77,7 +74,6 @@ export class PodGroupStatusWriter {
     return last.message !== message && (hasOtherMinimum || now - last.at >= rewriteMs);
   }
 
-  /** Writes the condition of one group, and records the write even if it fails. */
   private async write(
     key: string,
     group: PodGroupFacts,
@@ -118,9 +114,8 @@ function minimumOf({ gang }: PodGroupFacts): number {
 }
 
 /**
- * Derives the condition of a group from its pods or child groups. It is True if enough of them are
- * bound or scheduled, and otherwise that of the first one with a pending reason. Undefined if none
- * has a reason.
+ * Derives the condition of a group from its pods or child groups. Undefined if it is below its
+ * minimum and none of them has a pending reason.
  *
  * @param reasons  the pending reasons by pod UID
  * @param depth  how many levels the group is below the one whose condition is written

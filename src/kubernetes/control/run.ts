@@ -34,7 +34,6 @@ export async function runScheduler(
 ): Promise<void> {
   const api = connect(config);
   const replica = new Replica(api, settings, listener);
-  // Its renewals must not queue behind hundreds of bindings.
   const leaseApi = connect(config, 1);
   const isReady = () => replica.isReady;
   const server = await serve({ ...settings.listen, isReady, metrics: replica.metrics });

@@ -9,7 +9,6 @@ export interface ServeOptions {
   readonly address: string;
   /** 0: any free port. */
   readonly port: number;
-  /** Decides the status of `/readyz`. */
   readonly isReady: () => boolean;
   readonly metrics: Pick<Metrics, "render">;
 }

@@ -20,7 +20,6 @@ export interface StatusUpdate {
   readonly isFirst: boolean;
 }
 
-/** What was last written for a pod. */
 interface WriteRecord {
   /** The reason that was last written. Null: nothing yet. */
   written: Pick<
@@ -35,7 +34,6 @@ interface WriteRecord {
   readonly timesByKind: Map<string, number>;
 }
 
-/** A pod whose delay has passed. */
 interface Due {
   readonly pod: WaitingPod;
   readonly record: WriteRecord;
@@ -66,7 +64,6 @@ const triggers: readonly { readonly is: Trigger; readonly afterMs: Millis }[] = 
   { is: () => true, afterMs: 30 * 60_000 },
 ];
 
-/** Whether a trigger applies to a pod, given what was last written for it. */
 type Trigger = (pod: WaitingPod, written: WriteRecord["written"]) => boolean;
 
 /**
@@ -83,7 +80,6 @@ const retentionMs = 60_000;
 /** By default, the bucket holds the tokens that are earned in this time. */
 export const burstPeriodMs = 5000;
 
-/** The most urgent trigger first, then pods near the front of a queue, then the oldest write. */
 const byPrecedence = inOrder<Due>(
   ascending((due) => due.rank),
   ascending((due) => (due.pod.backlogKey === undefined ? 0 : 1)),
@@ -134,7 +130,6 @@ export class StatusThrottle {
     if (record !== undefined) record.written = { kind, wantsNode, sentence: "" };
   }
 
-  /** Records that a pod is still pending, and returns its update if that is due. */
   private findDue(pod: WaitingPod, now: Millis): Due | undefined {
     const record = this.records.getOrInsertComputed(pod.uid, () => ({
       written: null,
@@ -169,7 +164,6 @@ class FirstItems<Item> {
     private readonly count: number,
   ) {}
 
-  /** Inserts an item at its place, unless `count` items already precede it. */
   offer(item: Item): void {
     const { items, order, count } = this;
     const last = items.at(-1);

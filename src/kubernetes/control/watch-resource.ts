@@ -29,7 +29,6 @@ export type WatchEvent<Item> =
 export interface WatchOptions<Item> {
   /** Receives each event in order. If it throws, the watch ends with that error. */
   readonly report: (event: WatchEvent<Item>) => void;
-  /** Ends the watch. */
   readonly signal: AbortSignal;
   /** Called before each retry. If it throws, the watch ends with that error. */
   readonly onFault?: (fault: ApiError) => void;
@@ -108,7 +107,6 @@ class ListWatcher<Item extends object> {
     this.pager = new Pager(api, path, { signal: options.signal });
   }
 
-  /** Lists the collection if need be, and then reports the events of one watch until it ends. */
   async follow(): Promise<void> {
     this.version ??= await this.list();
     try {
@@ -140,7 +138,6 @@ class ListWatcher<Item extends object> {
     return version ?? "0";
   }
 
-  /** Opens a watch, and yields its lines in batches. A broken stream throws an `ApiError`. */
   private async *openWatch(version: string): AsyncGenerator<readonly string[]> {
     const query = `watch=true&allowWatchBookmarks=true&timeoutSeconds=${watchSeconds}`;
     const path = withQuery(this.path, query);
@@ -156,9 +153,6 @@ class ListWatcher<Item extends object> {
     }
   }
 
-  /**
-   * Reports the event on one line, and advances the resource version. Throws for an error event.
-   */
   private read(line: string): void {
     const { type, object } = parse<Item>(line);
     if (type === "ERROR") throw this.errorOf(object, line);
@@ -187,7 +181,6 @@ const eventTypes = new Map<string, "added" | "modified" | "deleted">([
   ["DELETED", "deleted"],
 ]);
 
-/** Parses one line of a watch. A line that is no event forces a new list. */
 function parse<Item>(line: string): Line<Item> {
   try {
     const event: Line<Item> = JSON.parse(line);

@@ -34,7 +34,6 @@ export async function whileLeading(
   }
 }
 
-/** Renews the lease until it is lost or no longer needed. */
 async function renew(lease: Lease, ended: AbortSignal, pause: typeof pauseFor): Promise<void> {
   for (; lease.isHeld && !ended.aborted; await pause(periodMs, ended)) await lease.acquireOrRenew();
 }

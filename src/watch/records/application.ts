@@ -1,6 +1,3 @@
-// Turns applications into the JSON records of Apache YuniKorn's REST API, whose field names they
-// keep.
-
 import { ascending, compare, inOrder } from "../../core/base/order.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Application, FinishedApplication } from "../../core/model/application/application.js";
@@ -172,7 +169,6 @@ function applicationRecord(
   const priorities = asks
     .filter((ask) => !awaitsReplacement(ask))
     .map(({ shape }) => shape.priority);
-  // Some reserved nodes are stored with an ask, and the provisional ones with the partition.
   const reservations = [...reservationsOf(id, asks), ...provisional].map(({ node, ask }) =>
     ask === null ? node : `${node}|${ask}`,
   );

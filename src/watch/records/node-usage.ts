@@ -52,7 +52,7 @@ export function usageOf(nodes: Iterable<Node>, type: ResourceType): readonly Nod
   return tenths;
 }
 
-/** An overcommitted node counts as fully used. */
+/** Returns a node's bucket, from 0 to 9. An overcommitted node counts as fully used. */
 function tenthOf(allocated: number, capacity: number): number {
   return Math.min(Math.max(Math.ceil((10 * allocated) / capacity) - 1, 0), 9);
 }

@@ -50,7 +50,7 @@ export function listNodes(state: SchedulerState, partitionName?: string): readon
   return partition ? nodeRecords(partition, [...partition.nodes.keys()].sort(compare)) : [];
 }
 
-/** The records of the nodes among some IDs. */
+/** Returns the records of the nodes with these ids. Skips unknown ids. */
 export function nodeRecords(partition: Partition, ids: readonly string[]): readonly NodeRecord[] {
   const { applications, nodes } = partition;
   const wanted = new Set(ids);

@@ -1,6 +1,3 @@
-// Turns a partition's queues into the JSON records of Apache YuniKorn's REST API, whose field names
-// they keep.
-
 import { must } from "../../core/base/fail.js";
 import { ascending } from "../../core/base/order.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";

@@ -66,7 +66,7 @@ export function listGroups(state: SchedulerState, partitionName?: string): reado
   });
 }
 
-/** A user or a group, with its applications and its usage from root downwards. */
+/** A user or a group. */
 interface Holder {
   readonly name: string;
   readonly apps: readonly Application[];

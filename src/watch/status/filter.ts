@@ -12,7 +12,9 @@ export class Filter {
   /** Whether the text selects a queue, by path. */
   private readonly namesQueue = new Map<string, boolean>();
 
-  /** Whether the text is whole names of a path, as `lab` and `lab.dev` are of `root.lab.dev`. */
+  /**
+   * Whether the text matches whole names in a path, as `lab` and `lab.dev` do in `root.lab.dev`.
+   */
   private readonly isInPath = (path: string): boolean =>
     `.${path.toLowerCase()}.`.includes(`.${this.text}.`);
 

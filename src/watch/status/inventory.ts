@@ -6,7 +6,7 @@ import { isPositive, minus, noResources, plus } from "../../core/model/resources
 import { searchTextOf } from "./filter.js";
 import type { HostDetails, ListedJob } from "./host-details.js";
 
-/** An application that has members on nodes. Placeholders are no members. */
+/** An application that has members on nodes. Placeholders do not count. */
 export interface RunningJob extends ListedJob {
   readonly nodeIDs: readonly string[];
   /** The job's `searchTextOf`. */
@@ -24,7 +24,6 @@ export class Inventory {
   readonly running = new Map<string, RunningJob>();
   /** The ids of all nodes, sorted. */
   nodeIDs: readonly string[] = [];
-  /** The ids of the nodes that are not schedulable. */
   readonly drained = new Set<string>();
   /** What is withheld or used by other work, on all nodes together. */
   occupied = noResources;

@@ -62,7 +62,7 @@ export function pageOfRows<Job extends ListedJob>(
   return { ...page, items: page.items.map((job) => arrays.get(arrayOf(job)) ?? [job]) };
 }
 
-/** @param waiting  the explanations of the jobs that have pending members, by id */
+/** Renders running jobs. `waiting` explains those that have pending members, by id. */
 export function renderRunning(
   rows: readonly Row<ListedJob>[],
   waiting: ReadonlyMap<string, WaitingJob>,
@@ -158,8 +158,8 @@ export function renderPreemptions(preemptions: readonly PreemptionRecord[], view
 }
 
 /**
- * Each cell has its title too, because a narrow screen shows a row as a card. A cell beyond the
- * titles is a note, which gets a line of its own.
+ * Renders a table. Each cell has its title too, because a narrow screen shows a row as a card. A
+ * cell beyond the titles is a note, which gets a line of its own.
  */
 function table(titles: readonly string[], rows: readonly (readonly Content[])[]): Html {
   const bodies = rows.map((cells) => {

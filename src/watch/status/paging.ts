@@ -22,7 +22,7 @@ const maxLimit = 1000;
 /**
  * The page of a list that the parameters `offset` and `limit` select.
  *
- * @param offsetName  for a response with several lists
+ * @param offsetName  replaces `offset` in a response with several lists
  */
 export function pageOf<Item>(
   all: readonly Item[],

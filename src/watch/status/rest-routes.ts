@@ -29,10 +29,8 @@ interface RouteContext {
 
 type Route = (context: RouteContext) => RestAnswer;
 
-/** The length of a page, unless the request has a `limit`. */
 const recordsPerPage = 100;
 
-/** Makes a route that computes a whole list, and returns the requested page of it. */
 function paged(list: (context: RouteContext) => readonly unknown[]): Route {
   return (context) => ({ page: pageOf(list(context), context.query, recordsPerPage) });
 }
@@ -51,11 +49,6 @@ function pagedByID(
   };
 }
 
-/**
- * Makes a route that returns one record, or throws a 404 error if `find` returns undefined.
- *
- * @param kind  what the error calls the record, such as "node"
- */
 function single(kind: string, find: (context: RouteContext) => unknown): Route {
   return (context) => ({ record: getOr404(kind, context.name, find(context)) });
 }
@@ -79,17 +72,12 @@ function endedApplications(...states: readonly string[]): Route {
   );
 }
 
-/** Descends from a queue's record to the one with this full path; undefined if there is none. */
 function findQueue(queue: QueueRecord | undefined, path: string): QueueRecord | undefined {
   if (queue === undefined || queue.queuename === path) return queue;
   const child = queue.children?.find(({ queuename }) => isBelow(path, queuename));
   return findQueue(child, path);
 }
 
-/**
- * Lists the ids of the active applications directly in the queue that the request names. Paths of
- * queues are stored in lower case.
- */
 function idsInQueue({ partition, name }: RouteContext): readonly string[] {
   const { path } = getOr404("queue", name, partition.queues.get(name.toLowerCase()));
   return [...partition.applications.rows()].flatMap(({ id, submission }) =>

@@ -49,7 +49,6 @@ export type StatusHandler = (
   },
 ) => void;
 
-/** An HTTP response that has not been sent yet. */
 interface Answer {
   readonly status: number;
   /** The media type, without a charset. */
@@ -58,9 +57,7 @@ interface Answer {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** How many of the latest preemptions are kept for the page and the REST API. */
 const maxPreemptions = 1000;
-/** While this many requests wait in the throttle, another gets the status 429. */
 const maxQueuedRequests = 32;
 
 /** The share of the thread's time that answers may take. */
@@ -141,7 +138,6 @@ export function statusHandler(
   };
 }
 
-/** Whether a `Host` header names localhost, an IPv4 or IPv6 address, or one of `hosts`. */
 function isAllowedHost(header: string, hosts: readonly string[]): boolean {
   const name = header.toLowerCase().replace(/:[0-9]+$/, "");
   return (
@@ -150,7 +146,6 @@ function isAllowedHost(header: string, hosts: readonly string[]): boolean {
   );
 }
 
-/** Computes the response for a URL. It never throws: an error becomes a response too. */
 function answerSafely(source: StatusSource, url: string): Answer {
   try {
     const [path = "", ...search] = url.split("?");
@@ -202,7 +197,7 @@ class Throttle {
    */
   private resumeAt = Number.NEGATIVE_INFINITY;
 
-  /** Queues a task. Returns false, and drops the task, if too many are waiting. */
+  /** Queues a task. Returns false if too many are waiting. */
   add(task: () => void): boolean {
     if (this.tasks.length >= maxQueuedRequests) return false;
     this.tasks.push(task);
