@@ -1,4 +1,4 @@
-/** The maximum nesting depth. A configuration has fewer than 256 levels. */
+/** This leaves room for a configuration, which has at most 256 levels. */
 const mostLevels = 300;
 
 /** The maximum number of values, counting shared ones each time. This also stops cycles. */

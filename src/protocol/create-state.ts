@@ -16,7 +16,10 @@ const optionNames: OptionNames<StartOptions> = {
   warn: true,
 };
 
-/** Callers pass a trace's header, or spread the result of `decodeConfig`. */
+/**
+ * These keys cause no warning, because callers pass a trace's header, or spread the result of
+ * `decodeConfig`.
+ */
 const copiedFields: readonly string[] = ["format", "seed", "calendarStartAt", "ok", "warnings"];
 
 /**

@@ -17,7 +17,7 @@ export const maxNesting = 200;
 /** kubectl resolves merge keys (`<<: *anchor`), and takes the last value of a repeated key. */
 const options = { schema: CORE_SCHEMA.withTags(mergeTag), json: true, maxDepth: maxNesting };
 
-/** The error message for deeper nesting. */
+/** The error message for exceeding `maxNesting`. */
 export const tooDeep = `is nested more than ${maxNesting} levels deep`;
 
 /** Reads all documents of a text as plain data, without fields that are null. Never throws. */

@@ -69,7 +69,6 @@ export type DecodedTrace =
       readonly issues: readonly TraceIssue[];
     };
 
-/** A decoded value, or the errors that prevent it. They have no line number yet. */
 type Outcome<Value> = { readonly value: Value } | { readonly issues: readonly Issue[] };
 
 /** Writes the first line of a trace, line feed included. Equal headers give equal bytes. */
@@ -112,7 +111,6 @@ const headerless: TraceIssue = {
   line: 1,
 };
 
-/** Splits a text into its lines that are not blank, each with its number in the whole text. */
 function numberedLines(text: string): { line: number; json: string }[] {
   const lines = text.split("\n").map((json, index) => ({ line: index + 1, json }));
   return lines.filter(({ json }) => json.trim() !== "");

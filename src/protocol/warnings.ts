@@ -35,7 +35,6 @@ export class Warnings {
     else this.report(message, ` (application ${describe(request.applicationID)})`);
   }
 
-  /** Reports the keys of `options` that are not `known`. */
   checkOptions<Options extends object>(
     subject: string,
     options: Options | undefined,

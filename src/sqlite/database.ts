@@ -13,13 +13,11 @@ export class Database extends DatabaseSync {
     super(name, { readOnly, timeout: busyTimeoutMs });
   }
 
-  /** The first column of each row of a query. */
   column<Value>(sql: string, ...values: SQLInputValue[]): Value[] {
     const rows = this.prepare(sql).all(...values);
     return rows.map((row) => Object.values(row)[0] as Value);
   }
 
-  /** The rows of a query that has two columns. */
   pairs<Key, Value>(sql: string): [Key, Value][] {
     return this.prepare(sql, { returnArrays: true }).all() as unknown as [Key, Value][];
   }

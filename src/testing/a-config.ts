@@ -5,7 +5,6 @@ import type { Resources } from "../core/model/resources/resources.js";
 import { aLimit } from "./a-limit.js";
 import { amountsIn } from "./builders.js";
 
-/** A queue under construction. */
 type QueueDraft = { -readonly [Field in keyof Omit<QueueConfig, "queues">]: QueueConfig[Field] } & {
   queues: QueueDraft[];
 };
@@ -46,7 +45,6 @@ function childOf(parent: QueueDraft, name: string): QueueDraft {
   return fresh;
 }
 
-/** The queue properties that a line may name with one word. */
 const propertyShorthands: ReadonlyMap<string, string> = new Map([
   ["preemption", "preemption.policy"],
   ["patience", "preemption.delay"],

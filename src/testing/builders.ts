@@ -14,7 +14,6 @@ import {
 } from "../core/model/resources/resources.js";
 import { parseAmount } from "../pool/amounts.js";
 
-/** Extra request fields that override a builder's defaults. */
 type More<T> = Partial<Omit<T, "kind">>;
 
 /** Parses `vcore=500m memory=4Gi`. A bare number is in base units: `vcore=2` is 2 millicores. */
@@ -43,7 +42,10 @@ export function anApplication(
   return { kind: "addApplication", applicationID, queueName: "root.a", ugi, ...more };
 }
 
-/** Submits a gang of placeholders: `aGang("g", "vcore=4")`. `jobRequests` declares one without. */
+/**
+ * Submits a gang of placeholders: `aGang("g", "vcore=4")`. For a gang without placeholders, use
+ * `jobRequests`.
+ */
 export function aGang(
   applicationID: string,
   placeholderAsk: string,

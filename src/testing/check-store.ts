@@ -24,7 +24,6 @@ type Write = (store: Store) => unknown;
 
 const markTold: Write = (store) => store.markTold();
 
-/** Each step writes, and is followed by a restart. */
 const steps: readonly (readonly [what: string, ...writes: Write[]])[] = [
   ["a new store"],
   ["a first snapshot", (store) => store.saveSnapshot(lines(3, "first"))],

@@ -9,7 +9,6 @@ import type {
   UpdatedApplication,
 } from "../core/contract/response.js";
 
-/** Fields of effects that the wire messages lack. */
 type CoreOnly =
   "submission" | "arrival" | "partitionName" | "code" | "preemption" | "gracePeriodMs";
 type OnWire<Value> = Omit<Value, CoreOnly>;

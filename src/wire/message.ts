@@ -24,7 +24,7 @@ export function message<Shape extends Readonly<Record<string, z.ZodType>>>(shape
   return known.transform(settle);
 }
 
-/** A list of such messages; absent: an empty one. */
+/** A list of messages. An absent one is read as empty. */
 export function listOf<Item>(item: z.ZodType<Item, unknown>) {
   return list(item, atMost.requests).default([]);
 }

@@ -105,7 +105,7 @@ export interface Allocation {
   readonly allocationTags?: Readonly<Record<string, string>>;
 }
 
-/** A release that a shim sends. Only a shim can use the type `SCHEDULING_FAILED_ON_RM`. */
+/** A release that a shim sends. */
 interface ShimRelease extends Omit<AllocationRelease, "terminationType"> {
   readonly terminationType: TerminationType | "SCHEDULING_FAILED_ON_RM";
 }

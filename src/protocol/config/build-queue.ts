@@ -40,7 +40,7 @@ function buildResources(draft: AmountsDraft | undefined, kind: QuotaKind): Resou
   return draft && isSet(draft.bounds, kind) ? resourcesOfBounds(draft.bounds) : undefined;
 }
 
-/** Undefined if the template is empty. */
+/** Builds a child template. An empty one counts as absent, and gives undefined. */
 function buildTemplate(draft: TemplateDraft | undefined): QueueTemplate | undefined {
   if (draft === undefined) return undefined;
   const properties = templateProperties(draft.properties);

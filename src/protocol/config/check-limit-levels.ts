@@ -15,7 +15,6 @@ interface Subject<Value> {
   readonly refuse: (who: string, numbers: string, place: Place) => void;
 }
 
-/** The state of a tree walk: the inherited user and group limits. */
 interface Walk<Value> {
   readonly subject: Subject<Value>;
   readonly users: InheritedValues<Value>;

@@ -14,7 +14,6 @@ export function checkRootLimits(partition: PartitionDraft, root: QueueDraft, rep
   report("CFG_LIMITS_ROOT", root.place, message);
 }
 
-/** The codes and wording that differ between user and group limits. */
 interface Kind {
   readonly word: "user" | "group";
   readonly isName: (text: string) => boolean;
@@ -36,7 +35,7 @@ const group: Kind = {
   twice: "CFG_LIMIT_DUP_GROUP",
 };
 
-/** Validates the user and group limits of one queue: for each, its names and then its amounts. */
+/** Validates the user and group limits of one queue. */
 export function checkLimits(queue: QueueDraft, isRoot: boolean, report: Report): void {
   if (queue.limits.length === 0) return;
   // A maximum on root is an error of its own (`checkRoot`), so no limit is compared with it.

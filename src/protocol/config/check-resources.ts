@@ -1,5 +1,4 @@
-// This file checks that the quotas of a queue file are consistent. It walks the tree, and reports
-// each breach of these four rules:
+// The quotas of a queue file must follow four rules:
 //
 // 1. A queue's guarantee does not exceed its own maximum.
 // 2. Its maximum does not exceed that of any ancestor.
@@ -20,7 +19,6 @@ import { type Bounds, boundsOf, firstAbove, isSet } from "./bounds.js";
 import type { AmountsDraft, QueueDraft } from "./draft.js";
 import type { Place, Report } from "./issue.js";
 
-/** A queue being validated, linked to its ancestors. */
 interface Level {
   readonly path: string;
   readonly place: Place;
@@ -69,7 +67,7 @@ function checkTemplate({ template }: QueueDraft, path: string, report: Report): 
   boundsOf(template?.max, path, report);
 }
 
-/** The checks of a queue's own quotas: rules 1 and 2 at the top of this file. */
+/** The checks of a queue's own quotas: rules 1 and 2. */
 function ownChecks({ guaranteed, max, parent }: Level, queue: QueueDraft): Check[] {
   return [
     {
@@ -89,7 +87,7 @@ function ownChecks({ guaranteed, max, parent }: Level, queue: QueueDraft): Check
   ];
 }
 
-/** The checks of the sum of the children's guarantees: rules 3 and 4 at the top of this file. */
+/** The checks of the sum of the children's guarantees: rules 3 and 4. */
 function childrenChecks(level: Level, childrenSum: Bounds): Check[] {
   // A queue that guarantees some flavor of a resource guarantees 0 of its other flavors: a parent
   // with only `gpu@fast` cannot have a child that is guaranteed `gpu@slow`. Any other type that the
@@ -113,10 +111,6 @@ function childrenChecks(level: Level, childrenSum: Bounds): Check[] {
   ];
 }
 
-/**
- * Reports the first resource type, by name, that fails a check. The error points at that amount in
- * the file, or at the queue if the amount is a sum.
- */
 function runCheck(check: Check, level: Level, report: Report): void {
   const { code, ceiling, wanted, draft, message } = check;
   const type = firstAbove(ceiling, wanted);
@@ -151,7 +145,6 @@ function flavorSums(bounds: Bounds): Bounds {
  * has to cover the guarantees of all its flavors together.
  */
 function withFlavorSums(bounds: Bounds): Bounds {
-  // The later entries win, so an amount that is stated replaces the sum.
   return new Map([...flavorSums(bounds), ...bounds]);
 }
 

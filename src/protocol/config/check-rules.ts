@@ -19,7 +19,7 @@ export interface SingleEntries {
   readonly ofGroups: (entry: string) => boolean;
 }
 
-/** Memoized, because compiling a regular expression is slow. */
+/** Creates the validators. They are memoized, because compiling a regular expression is slow. */
 export function singleEntries(): SingleEntries {
   return {
     ofUsers: memoize((entry) => canStandAlone(entry, isUserName)),
@@ -43,12 +43,12 @@ function checkRule(rule: RuleDraft, entries: SingleEntries, report: Report): voi
   checkValue(rule, report);
 }
 
-/** Reports a rule name that is malformed or unknown, or that of the built-in rule `recovery`. */
 function checkName({ text, place }: TextDraft, report: Report): void {
   const shown = `"${clip(text)}"`;
   if (!/^[_a-zA-Z][a-zA-Z0-9_]*$/.test(text)) {
     report("CFG_RULE_NAME", place, `invalid rule name ${shown}`);
   } else if (text.toLowerCase() === "recovery") {
+    // This rule is built in.
     report("CFG_RULE_UNKNOWN", place, `the rule ${shown} cannot be part of the config`);
   } else if (kindOf(text) === undefined) {
     report("CFG_RULE_UNKNOWN", place, `unknown rule name ${shown}`);
@@ -76,10 +76,6 @@ function checkEntries(
   report(code, only.place, `"${clip(only.text)}" is not a proper list or regexp`);
 }
 
-/**
- * Validates a rule's `value`. A tag rule needs one. A fixed rule needs a valid queue path, which
- * may begin at root only if the rule has no parent rule.
- */
 function checkValue({ name, value, parent, place }: RuleDraft, report: Report): void {
   const kind = kindOf(name.text);
   if (kind === "tag" && value.text === "") {

@@ -100,7 +100,6 @@ function isParent(queue: QueueDraft): boolean {
   return queue.parent || queue.queues.length > 0;
 }
 
-/** Finds the children of a queue by their lower-case names. */
 type ChildrenOf = (queue: QueueDraft) => ReadonlyMap<string, QueueDraft>;
 
 const indexChildren: ChildrenOf = ({ queues }) =>

@@ -59,7 +59,7 @@ export function decodeConfig(source: string | object): DecodedConfig {
   return { ok: true, config, checksum: checksumOf(source), warnings };
 }
 
-/** Reports an error and returns undefined if validation cannot continue. */
+/** Reads the partitions. Returns undefined after an error that prevents further validation. */
 function readDrafts(source: string | object, report: Report): PartitionDraft[] | undefined {
   try {
     const tree = readTree(source, report);

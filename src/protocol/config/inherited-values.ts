@@ -7,17 +7,14 @@ export class InheritedValues<Value> {
   /** The undo log, newest last. */
   private readonly before: (readonly [string, Value | undefined])[] = [];
 
-  /** The value for a name, falling back to the wildcard. */
   find(name: string): Value | undefined {
     return this.values.get(name) ?? this.values.get(wildcard);
   }
 
-  /** The value for a name, without the fallback. */
   findOwn(name: string): Value | undefined {
     return this.values.get(name);
   }
 
-  /** Sets the value that descendants see. */
   set(name: string, value: Value): void {
     this.before.push([name, this.values.get(name)]);
     this.values.set(name, value);
@@ -28,7 +25,6 @@ export class InheritedValues<Value> {
     return this.before.length;
   }
 
-  /** Undoes all changes since a checkpoint. */
   rollback(mark: number): void {
     while (this.before.length > mark) {
       const [name, value] = must(this.before.pop(), "a change that was counted");

@@ -1,6 +1,6 @@
 import type { ConfigFault } from "../../core/model/config-fault.js";
 
-/** The code of a probable mistake that does not invalidate the file. */
+/** The kinds of `ConfigWarning`. */
 export type ConfigWarningCode =
   /** A template's guarantee exceeds its own maximum or an ancestor's quota. */
   | "WARN_GUARANTEE"
@@ -39,7 +39,7 @@ export type ConfigWarningCode =
   /** A child template on a leaf queue is never used. */
   | "WARN_TEMPLATE_ON_LEAF";
 
-/** A line and column, both counted from 1. */
+/** A position in a text. */
 export interface Position {
   /** The line, counted from 1. */
   readonly line: number;
@@ -81,7 +81,6 @@ export type Report = (
 /** Receives warnings. */
 export type Warn = (code: ConfigWarningCode, place: Place, message: string) => void;
 
-/** An error or a warning. */
 interface Finding<Code> extends Place {
   readonly code: Code;
   readonly message: string;

@@ -95,7 +95,6 @@ const properties = z
   .catchall(text)
   .nullable();
 
-/** The schema of an object with these keys and no others, or null. `id` names its definition. */
 function mapping<Kind extends keyof typeof keys>(id: Kind, fields: FieldsOf<Kind>) {
   return z.strictObject(fields).nullable().meta({ id });
 }
@@ -131,7 +130,6 @@ const filter = mapping("filter", {
   groups: texts.optional(),
 } satisfies FieldsOf<"filter">);
 
-/** `provided`, `user`, `fixed` or `tag`, in any letter case. */
 const ruleName =
   /^(?:[pP][rR][oO][vV][iI][dD][eE][dD]|[uU][sS][eE][rR]|[fF][iI][xX][eE][dD]|[tT][aA][gG])$/;
 
@@ -145,7 +143,6 @@ const ruleFields = z.strictObject({
   value: text.optional().describe("The queue of a fixed rule, the name of a tag."),
 } satisfies FieldsOf<"rule">);
 
-/** The schema is lazy, because a queue contains its child queues. */
 const queue: z.ZodType = z.lazy(() => queueFields).meta({ id: "queue" });
 const queueFields = z.strictObject({
   name: queueName,

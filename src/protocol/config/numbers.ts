@@ -12,7 +12,7 @@ const decimal = /^[-+]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][-+]?[0-9]+)?$/;
 const prefixed = /^([-+]?)(0[xX][0-9a-fA-F]+|0[oO][0-7]+|0[bB][01]+)$/;
 const octal = /^([-+]?)0([0-7]+)$/;
 
-/** With the prefixes of YAML 1.1, where a leading 0 alone means octal. */
+/** Parses an integer with the prefixes of YAML 1.1, where a leading 0 alone means octal. */
 function integerOf(text: string): number | undefined {
   if (/^[-+]?(?:0|[1-9][0-9]*)$/.test(text)) return Number(text);
   const [, sign, digits] = prefixed.exec(text) ?? [];

@@ -59,7 +59,7 @@ export class Places {
   }
 }
 
-/** The offset of the next line; beyond the end of the text if there is none. */
+/** The offset of the next line; Infinity if there is none. */
 function lineAfter(text: string, offset: number): number {
   const end = text.indexOf("\n", offset);
   return end < 0 ? Number.POSITIVE_INFINITY : end + 1;

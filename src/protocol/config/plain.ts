@@ -3,7 +3,6 @@ import { isPlainObject } from "../plain-object.js";
 import type { Report } from "./issue.js";
 import { deepest, type Field, largest, listTree, mapTree, scalarTree, type Tree } from "./tree.js";
 
-/** The remaining budget for reading an object. */
 interface Reading {
   partsLeft: number;
   readonly report: Report;

@@ -2,7 +2,6 @@ import type { ConfigCode } from "../../core/model/config-fault.js";
 import type { Quantity, ResourceType } from "../../core/model/resources/resources.js";
 import { withoutFlavor } from "../../query/render-amount.js";
 
-/** The error code of an invalid quantity. */
 type QuantityCode = Extract<ConfigCode, `QTY_${string}`>;
 
 /** A quantity in base units, or an error. */
@@ -48,7 +47,6 @@ const factors: ReadonlyMap<string, bigint> = new Map([
   ["Ei", 2n ** 60n],
 ]);
 
-/** Parses digits; undefined if they overflow 64 bits. */
 function int64Of(digits: string): bigint | undefined {
   const significant = digits.replace(/^0+/, "");
   if (significant.length > 19) return undefined;

@@ -1,5 +1,4 @@
-// A *placement rule* chooses an application's leaf. It may create a missing queue, which is then
-// called *dynamic*.
+// A queue that a placement rule creates is called *dynamic*.
 //
 // These types only guide the compiler and editors. `decodeConfig` validates the values.
 

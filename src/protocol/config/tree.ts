@@ -6,7 +6,6 @@ import type { Position } from "./issue.js";
  */
 export type Tree = MapTree | ListTree | ScalarTree;
 
-/** The fields common to all tree nodes. */
 interface Part {
   /** Null if the source was an object. */
   readonly at: Position | null;
@@ -29,7 +28,6 @@ export interface Field {
   readonly value: Tree;
 }
 
-/** Items in file order. */
 interface ListTree extends Part {
   readonly kind: "list";
   readonly items: readonly Tree[];

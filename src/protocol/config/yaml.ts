@@ -7,13 +7,15 @@ import { Places } from "./places.js";
 import { deepest, type Tree } from "./tree.js";
 import { treeOfEvents } from "./yaml-tree.js";
 
-/** The maximum length of a file, in characters. */
 const longestText = 4 * 1024 * 1024;
 
 /** Document start and end markers. */
 const marks = /^(?:---|\.\.\.)(?=\s|$)/gm;
 
-/** Neither blank, nor a comment or directive, nor the mark at the end of a document. */
+/**
+ * Matches a line that is neither blank, nor a comment or directive, nor the mark at the end of a
+ * document.
+ */
 const content = /^(?!\uFEFF?[ \t]*(?:#|\r?$)|%|\.\.\.[ \t]*\r?$)/m;
 
 /** Plainer wording for some parser errors. */
@@ -65,7 +67,6 @@ function readFirst(text: string, end: number, report: Report): Tree | undefined 
   }
 }
 
-/** The end offset of the first document. */
 function endOfFirst(text: string): number {
   let hasBegun = false;
   let from = 0;

@@ -6,7 +6,6 @@ import { report, reportAll } from "./report.js";
 /** Requires a schema for every field of a type, including optional ones. */
 export type Fields<T> = { readonly [Key in keyof T]-?: z.ZodType };
 
-/** A record whose undefined fields are omitted. */
 type Settled<T> = { readonly [Key in keyof T]: Exclude<T[Key], undefined> };
 
 /** An object with these fields and no others, frozen; `undefined` counts as absent. */

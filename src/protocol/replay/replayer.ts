@@ -36,7 +36,6 @@ export class Replayer {
     public host?: HostCallbacks | undefined,
   ) {}
 
-  /** Applies the next call. */
   apply(call: RecordedCall): Advance {
     const { effects } = call;
     const next =

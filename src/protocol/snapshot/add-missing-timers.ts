@@ -4,7 +4,8 @@ import type { SchedulerState } from "../../core/model/state.js";
 import { type Timer, timerKey } from "../../core/model/timer/timer.js";
 
 /**
- * Up to 0.11.0, no timer bounded the wait for lost placeholders. It starts at the snapshot's time.
+ * Adds the timers that bound the wait for lost placeholders, which releases up to 0.11.0 lacked.
+ * They start at the snapshot's time.
  */
 export function addMissingTimers(
   partition: Partition,

@@ -12,7 +12,6 @@ export class StateRebuild {
   private rows = 0;
   private isOver = false;
 
-  /** Whether the header was read. */
   get hasHeader(): boolean {
     return this.head !== undefined;
   }

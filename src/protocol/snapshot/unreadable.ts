@@ -63,7 +63,10 @@ function checkLine(schema: z.ZodType, line: string): string | undefined {
   return check(schema, Object.values(JSON.parse(line))[0]);
 }
 
-/** Most values pass as they are. JSON, which drops undefined fields, decides about the others. */
+/**
+ * Checks a value as it is, which is faster. If that fails, it checks the value as it would be
+ * stored: as JSON, without undefined fields.
+ */
 function checkValue(schema: z.ZodType, value: object): string | undefined {
   return check(schema, value) && check(schema, JSON.parse(JSON.stringify(value)));
 }

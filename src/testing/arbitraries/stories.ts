@@ -19,7 +19,7 @@ export const clusters: fc.Arbitrary<readonly NodeRequest[]> = fc
   .array(fc.integer({ min: 1, max: 8 }), { minLength: 1, maxLength: 4 })
   .map((sizes) => sizes.map((slots, i) => aNode(`n${i + 1}`, `slots=${slots}`)));
 
-/** A submission, its delay after the previous one, and its optional removal. */
+/** `afterMs` counts from the previous submission. */
 const visit = fc.record({
   submission: fc.oneof(applications, gangs),
   afterMs: fc.constantFrom(0, 1, 1000, 20_000),

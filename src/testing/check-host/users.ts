@@ -19,7 +19,6 @@ export class Users {
     return this.nodeIDs.map(node);
   }
 
-  /** Removes a node and registers a replacement. */
   replaceNode(): { readonly lost: string; readonly requests: readonly Request[] } {
     const [lost = "", ...others] = this.nodeIDs;
     const fresh = `n${Number(lost.slice(1)) + this.nodeIDs.length}`;
@@ -28,7 +27,6 @@ export class Users {
     return { lost, requests: [gone, node(fresh)] };
   }
 
-  /** The next random requests. */
   next(): readonly Request[] {
     switch (this.random.within({ min: 0, max: 4 })) {
       case 0:
@@ -68,7 +66,6 @@ export class Users {
     ];
   }
 
-  /** Asks for the members of the newest gang that lacks them, or else submits a gang. */
   private bringMembers(): readonly Request[] {
     const id = this.gathering.pop();
     if (id === undefined) return this.submitGang();

@@ -1,4 +1,4 @@
-/** Omits empty lists. */
+/** Omits empty lists, as protobuf JSON does. */
 export function nonEmpty<Lists extends Readonly<Record<string, readonly unknown[]>>>(
   lists: Lists,
 ): Partial<Lists> {

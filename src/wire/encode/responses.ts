@@ -86,7 +86,6 @@ function encodeRelease(release: Release): AllocationRelease {
   return { applicationID, partitionName, allocationKey, terminationType, message };
 }
 
-/** The message of a release; for a preemption, with the preemptor, its queue and the rule. */
 function messageOf({ message, preemption }: Release): string {
   if (preemption === undefined) return message;
   const { rule, queue, ask } = preemption;

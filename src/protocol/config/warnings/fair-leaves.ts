@@ -17,7 +17,6 @@ export function warnOfFairLeaves(visit: Visit, warn: Warn): void {
   warn("WARN_FAIR_LEAF", ofTemplate.place, message);
 }
 
-/** The effective value: the queue's own, or else the nearest ancestor's. */
 function inForce({ queue, parent }: Visit): TextDraft | undefined {
   return queue.properties.get(policy) ?? (parent === null ? undefined : inForce(parent));
 }

@@ -11,7 +11,6 @@ export function warnOfWildcards(visit: Visit, warn: Warn): void {
   warnOfLimitWildcard(visit, "users", warn);
 }
 
-/** An ACL has no effect below a queue that allows all users. */
 function warnOfOpenQueue(visit: Visit, warn: Warn): void {
   const { queue, submitAcl, openAbove } = visit;
   if (openAbove === null || submitAcl.everybody) return;
