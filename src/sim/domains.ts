@@ -10,7 +10,7 @@ export class DomainNumbering {
   /**
    * The attributes of the next node.
    *
-   * @param index  of the node within its kind; each kind starts new domains
+   * @param index  the node's position within its kind; each kind starts new domains
    */
   next(sizes: DomainSizes, index: number): Record<string, string> {
     const attributes = Object.entries(sizes).map(([level, size]) => {

@@ -11,9 +11,7 @@ import { type MemberSeen, type NodePlan, sizeOf, times } from "./workload.js";
 
 /** The capacity of an empty cluster. */
 export interface ClusterCapacity {
-  /** How many nodes there are of each capacity. */
   readonly kinds: readonly { readonly capacity: Resources; readonly nodes: number }[];
-  /** The sum over all nodes. */
   readonly total: Resources;
 }
 

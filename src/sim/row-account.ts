@@ -82,12 +82,10 @@ export class RowTally {
     addRow(this.skipped, reason, where, -hoursRemoved);
   }
 
-  /** @param hoursAdded  the resource hours that the change adds */
   adjust(reason: AdjustReason, where: number | string, hoursAdded = 0): void {
     addRow(this.adjusted, reason, where, hoursAdded);
   }
 
-  /** Returns the totals, given the number of rows that became jobs. */
   account(simulated: number): RowAccount {
     const skipped = [...this.skipped.values()];
     const adjusted = [...this.adjusted.values()];
@@ -128,10 +126,7 @@ export function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/**
- * Renders the totals in one line, such as `50 read, 48 simulated, 2 skipped, 1 adjustment`. Run
- * times that were rounded up to half a second are named apart from the other adjustments.
- */
+/** Renders the totals in one line, such as `50 read, 48 simulated, 2 skipped, 1 adjustment`. */
 export function renderRowTotals({ read, simulated, adjusted }: RowAccount): string {
   const totals = `${read} read, ${simulated} simulated, ${read - simulated} skipped`;
   const zero = adjusted.filter(({ reason }) => reason === "zero-run-time");

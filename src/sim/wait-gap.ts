@@ -52,9 +52,8 @@ export function calibratedFrom({ jobs, window }: Pick<RunRecord, "jobs" | "windo
 }
 
 /**
- * Returns the note that a log has no recorded waits to check the simulation against. The note also
- * says if no quota or limit was simulated. Undefined if the log has waits, or if the workload is
- * not from a log.
+ * Returns the note that a log has no recorded waits to check the simulation against. Undefined if
+ * the log has waits, or if the workload is not from a log.
  */
 export function findCalibrationNote({ rows, jobs, config }: Workload): string | undefined {
   if (rows === undefined || jobs.some((job) => job.recordedWaitMs !== undefined)) return undefined;
@@ -117,11 +116,6 @@ export function findGapCause(
   return `${limits}nodes that were down or reserved, since ${usage}`;
 }
 
-/**
- * Describes load that the real cluster had but the log omits, or returns undefined. There are two
- * signs: the nodes have GPUs that no job requests, or the jobs from before the export window have
- * at least half of the excess. Those jobs waited for others that the log does not list.
- */
 function findMissingLoad(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
   if (hasUnrequestedGpus(workload))
     return "GPU requests that the log lacks, since the nodes have GPUs and no job requests one";
@@ -144,8 +138,8 @@ function findConstraint(workload: Workload, runs: readonly RecordedRun[]): strin
 }
 
 /**
- * Describes the signs of a per-user limit, or returns undefined. There are two: jobs start just as
- * another job of their user ends, or a few users have most of the excess.
+ * Describes the signs of a per-user limit, if there are any: jobs start just as another job of
+ * their user ends, or a few users have most of the excess.
  */
 function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
   const byUser = Map.groupBy(runs, ({ job }) => job.user);

@@ -37,7 +37,7 @@ export interface NewNode extends Partial<NodePlan> {
 }
 
 /**
- * Returns the workload with further nodes, which are copies of existing ones.
+ * Returns the workload with further nodes.
  *
  * @param added  the nodes to add, or a number of copies of the largest node
  */
@@ -125,7 +125,7 @@ export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan 
       const byCapacity = Map.groupBy(allowed, ({ capacity }) => renderResources(capacity));
       return [...byCapacity.values()].flatMap((same) => same.slice(0, 1));
     });
-    // How many members fit on a node, with a fraction. The scarcest resource decides.
+    // How many members fit on a node, with a fraction.
     const membersOn = ({ capacity }: NodePlan): number =>
       Math.min(...typesOf(size).map((type) => amountOf(capacity, type) / amountOf(size, type)));
     const wastes = ({ capacity }: NodePlan): number => Number(hasGpus(capacity) && !hasGpus(size));
@@ -196,7 +196,6 @@ function describeNode(node: NodePlan): string {
   return `of ${amounts.join(", ")}${model ? ` (${model})` : ""}${partitions && ` in partition ${partitions}`}`;
 }
 
-/** Sorts a copy of the nodes by the resource that the workload counts. Equals keep their order. */
 function largestFirst({ resource }: Workload, nodes: readonly NodePlan[]): NodePlan[] {
   return [...nodes].sort((a, b) => amountOf(b.capacity, resource) - amountOf(a.capacity, resource));
 }

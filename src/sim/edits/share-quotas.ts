@@ -37,8 +37,8 @@ export const importedFence = "kueue.reclaimwithincohort";
 export const unlimited: number = Number.MAX_SAFE_INTEGER;
 
 /**
- * Turns all maximums of a workload into guarantees, including those in the tags of its jobs. A tag
- * cannot set a priority fence, so if any tag is converted, all dynamic leaves get one.
+ * Turns all maximums of a workload into guarantees. A tag cannot set a priority fence, so if any
+ * tag is converted, all dynamic leaves get one.
  *
  * @returns undefined if no queue has a maximum
  */
@@ -85,9 +85,8 @@ export function warnOfExcessGuarantees(workload: Workload): string[] {
   const totalOf = ({ guaranteed, queues = [] }: QueueConfig): number =>
     sumFlavors(guaranteed)[resource] ?? queues.reduce((sum, queue) => sum + totalOf(queue), 0);
   const root = config.partitions.find(({ name }) => name === "default")?.root;
-  // Returns the warnings for a queue and all below it. `available` is what the queue has for its
-  // children: its own guarantee, or for the root the cluster's capacity. Undefined: there is no
-  // bound.
+  // `available` is what the queue has for its children: its own guarantee, or for the root the
+  // cluster's capacity. Undefined: there is no bound.
   const check = (
     { queues = [] }: QueueConfig,
     path: string,
@@ -110,12 +109,10 @@ export function warnOfExcessGuarantees(workload: Workload): string[] {
   return root ? check(root, "root", autoscaler ? undefined : capacityOf(workload)) : [];
 }
 
-/** Whether a queue, its template or a queue below it has a maximum that can be converted. */
 function hasQuota(queue: QueueConfig): boolean {
   return Boolean(toShared(queue) ?? toShared(queue.template ?? {}) ?? queue.queues?.some(hasQuota));
 }
 
-/** Converts a queue, its template and all queues below it. */
 function shareQueue(original: QueueConfig): QueueConfig {
   const { template, queues } = original;
   const queue = {
@@ -160,9 +157,9 @@ interface Quota {
 }
 
 /**
- * Returns the settings that replace a quota: its maximums as guarantees, and a priority fence. An
- * existing guarantee wins over the maximum. A maximum of 0 stays, because it forbids the resource.
- * Undefined if there is no maximum other than 0 or `unlimited`.
+ * Returns the settings that replace a quota. An existing guarantee wins over the maximum. A maximum
+ * of 0 stays, because it forbids the resource. Undefined if there is no maximum other than 0 or
+ * `unlimited`.
  */
 function toShared({
   max,

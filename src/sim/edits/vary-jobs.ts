@@ -15,7 +15,6 @@ const longestDelayMs: Millis = 300_000;
 /** The largest relative change of a run time, in either direction. */
 const runTimeSpread = 0.001;
 
-/** The perturbation of one job. */
 interface Shift {
   readonly job: Job;
   /** Its end in the log, or without a wait if the log records none. */
@@ -38,7 +37,6 @@ interface Shift {
  */
 export function perturb(workload: Workload, seed: number): Workload {
   const maxDelayMs = maxDelayOf(workload.jobs);
-  // The delay for each submission time, so that simultaneous jobs get the same one.
   const delays = new Map<Millis, Millis>();
   const shifts = workload.jobs.map((job): Shift => {
     const random = new Random(seedFor(job.id, seed));
@@ -68,7 +66,6 @@ export function perturb(workload: Workload, seed: number): Workload {
 function keepChains(shifts: Shift[], maxDelayMs: Millis, isAnonymous: boolean): void {
   // The most that a job's run time can grow.
   const spreadOf = ({ job }: Shift): Millis => Math.ceil(runTimeSpread * runTimeOf(job));
-  // When a job ends after its delay and its change of run time.
   const newEndOf = ({ job, endAt, delayMs, factor }: Shift): Millis =>
     endAt + delayMs + (factor - 1) * runTimeOf(job);
   // The jobs that have not ended by the present submission, including those not yet submitted. The
@@ -85,13 +82,11 @@ function keepChains(shifts: Shift[], maxDelayMs: Millis, isAnonymous: boolean): 
       // overlap even with equal delays. So it keeps its run time.
       if (next.endAt + spreadOf(next) > submitAt) next.factor = 1;
       const last = ended.at(-1);
-      // For a named user, only the job that now ends last matters.
       if (isAnonymous || !last || newEndOf(next) > newEndOf(last)) ended.push(next);
     }
     const before = isAnonymous ? ended.pop() : ended.at(-1);
-    // Simultaneous submissions stay together. Any other job takes the delay of `before` if that
-    // job, with the longest delay and run time, could end after this submission. Otherwise the two
-    // are too far apart to overlap, and the job keeps its own delay.
+    // The job takes the delay of `before` only if `before`, with the longest delay and run time,
+    // could end after this submission.
     if (previous?.job.submitAt === submitAt) shift.delayMs = previous.delayMs;
     else if (before && before.endAt + spreadOf(before) + maxDelayMs > submitAt) {
       shift.delayMs = before.delayMs;

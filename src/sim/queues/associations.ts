@@ -22,7 +22,6 @@ interface Limits {
   readonly jobs: number | undefined;
   readonly jobsPerUser: number | undefined;
   readonly weight: number | undefined;
-  /** Whether it limits resources or jobs. */
   readonly isBounded: boolean;
 }
 
@@ -77,7 +76,7 @@ export function readAssociations(text: string, header: HeaderLine, source: Queue
   };
   table.forEachRow((row) => {
     const [name, user] = [cell(row, "account").toLowerCase(), cell(row, "user")];
-    // A real account of that name has a parent, and its users' rows name them.
+    // A real account that is named like a total has a parent or a user in each of its rows.
     if (isTotal(row) && user + cell(row, ...parentColumns) === "")
       return source.omit("a row of totals", name);
     if (name === "" || row.fields.length < table.header.fields.filter(Boolean).length)

@@ -1,5 +1,5 @@
 // Reads three kinds of Kubernetes object as queues: Volcano's Queue, KAI's Queue, and a
-// ResourceQuota, which becomes the queue of its namespace.
+// ResourceQuota.
 //
 // For example, a KAI queue with a GPU `quota` of 8 and a `limit` of 16 gets the guarantee 8 and the
 // maximum 16.
@@ -61,7 +61,6 @@ export function readVolcanoQueue(object: KubernetesObject, source: QueueSource):
 }
 
 const amount = z.number().min(-1);
-/** KAI's settings for one resource. */
 const share = z.object({ quota: amount, limit: amount, overQuotaWeight: amount }).partial();
 const kai = z
   .object({
@@ -91,7 +90,7 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
   const weight = (resources.gpu ?? resources.cpu)?.overQuotaWeight;
   for (const [key, type, unit] of kaiUnits) {
     const given = resources[key];
-    // KAI forbids a resource that the queue does not list. The import leaves it unlimited.
+    // KAI forbids a resource that the queue does not list.
     if (given === undefined) {
       source.omit(`the default limit of 0 for ${key}, which is left unlimited`, name);
       continue;
@@ -122,7 +121,6 @@ export function readKaiQueue(object: KubernetesObject, source: QueueSource): voi
     guaranteed,
     weight,
     properties,
-    // As in KAI, the queue may preempt its siblings until it has its fair share.
     reclaimsFairShare: true,
   });
 }

@@ -31,11 +31,11 @@ const stateKeys = new RegExp(
 );
 
 /**
- * Names every kind, label and annotation of these schedulers that no reader applies. Unread fields
- * of a `spec` are named by `QueueSource.readSpec`.
+ * Warns of every kind, label and annotation of these schedulers that no reader applies. Unread
+ * fields of a `spec` are left to `QueueSource.readSpec`.
  *
  * @param read  the objects that the readers of queues were given
- * @param kinds  their kinds, which are also named in another API group
+ * @param kinds  the kinds of those objects, which get a warning in any other API group too
  */
 export function omitUnread(
   objects: readonly KubernetesObject[],

@@ -20,8 +20,9 @@ export function readPriorityClass(
 }
 
 /**
- * As in Kueue, the class of a job replaces the priority of its pods for ordering and preemption.
- * The label of the class is a tag of the job until the class is found.
+ * Gives each job the priority of its WorkloadPriorityClass. As in Kueue, that replaces the priority
+ * of its pods for ordering and preemption. The label of the class is a tag of the job until the
+ * class is found.
  */
 export function withPriorities(
   given: readonly Job[],

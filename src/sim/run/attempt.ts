@@ -9,7 +9,7 @@ import { Completions } from "./completions.js";
 export class Attempt {
   /** How many placeholders have been placed. */
   reserved = 0;
-  /** Whether the members were created. */
+  /** Whether its members were created, which follows the placing of any placeholders. */
   created = false;
   /** How many members are pending. */
   missing: number;
@@ -41,7 +41,6 @@ export class Attempt {
     }
   }
 
-  /** Whether all `entrants` are pending. */
   get isWaiting(): boolean {
     return this.missing === this.entrants;
   }

@@ -10,10 +10,13 @@ import type { World } from "./world.js";
 /** The delay between a change and the next scan. */
 const scanDelayMs = 10_000;
 
-/** Consecutive scale-ups without effect before it pauses; some gangs exceed its maximum. */
+/**
+ * The autoscaler pauses after this many scale-ups in a row without effect, because some gangs
+ * exceed its maximum.
+ */
 const maxUselessScaleUps = 10;
 
-/** Adds the nodes that `outstanding` asks for, and removes idle ones. */
+/** Simulates a workload's autoscaler. At each scan, `outstanding` says which nodes to add. */
 export class Autoscaler {
   private scanAt: Millis | null = null;
   /** The topology domain of each node that is starting, oldest first. */

@@ -30,7 +30,6 @@ export class Checkpoints {
     if (!pod.placeholder) this.kept.set(memberOf(pod), this.savedBy(pod));
   }
 
-  /** The run time that was kept for the member of a new pod. */
   keptFor(pod: Pod): Millis {
     return this.kept?.get(memberOf(pod)) ?? 0;
   }

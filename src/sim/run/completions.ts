@@ -12,7 +12,7 @@ import type { World } from "./world.js";
 /** A workload with up to this many completions has no batches. A larger one has about this many. */
 const maxBatches = 20_000;
 
-/** Decides how many completions a pod runs in a row. */
+/** Decides the batch sizes for all jobs of a run. */
 export class Batches {
   /** The most completions in one batch. With 0 or 1, there are no batches. */
   readonly maxSize: number;
@@ -66,8 +66,8 @@ export class Completions {
   }
 
   /**
-   * Gives a starting pod its batch, and returns the batch's run time. It leaves as many completions
-   * for each other member.
+   * Gives a starting pod its batch, and returns the batch's run time. It takes at most an equal
+   * share of the completions that are left.
    */
   begin(pod: Pod, run: Controller): Millis {
     const { world, batches } = run.context;
@@ -113,7 +113,7 @@ export class Completions {
     return Math.min(pod.completions - 1, Math.floor(progressMs / this.eachMs)) * this.eachMs;
   }
 
-  /** Starts the group's deadline unless it runs. It ends all pods, and no further one is created. */
+  /** Starts the group's deadline unless it runs. Its expiry ends all pods of the group for good. */
   private startDeadline(group: MemberPlan, run: Controller): void {
     if (group.deadlineMs === undefined || this.deadlineAt !== null) return;
     const { world } = run.context;

@@ -91,7 +91,7 @@ export interface JobRecord extends WaitCauses {
   readonly timeouts: number;
   /** In how many attempts the job had, for a time, only some of its placeholders placed. */
   readonly partlyPlaced: number;
-  /** How many running members were evicted, suspended, lost with their node, or failed. */
+  /** How many placed members were evicted, suspended, lost with their node, or failed. */
   readonly broken: number;
   /** The work of the members that succeeded, as amount times ms. */
   readonly worked: number;

@@ -48,7 +48,7 @@ export function assignKeys(listed: readonly Position[], floor: number): number[]
   return keys;
 }
 
-/** Finds the indices of a longest subsequence that is in order already, by patience sorting. */
+/** Finds the indices of the jobs that can keep their keys, by patience sorting. */
 function findUnmoved(listed: readonly Position[]): Set<number> {
   type Link = { readonly at: number; readonly job: Position; readonly before: Link | undefined };
   /** `ends[n]` is the last link of that subsequence of n + 1 jobs which ends lowest. */

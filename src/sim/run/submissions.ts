@@ -2,7 +2,6 @@ import { ascending } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Job, Workload } from "../workload.js";
 
-/** A job with dependencies. */
 interface Dependent {
   readonly index: number;
   readonly thinkMs: Millis;
@@ -50,7 +49,6 @@ export class Submissions {
     });
   }
 
-  /** Makes a job wait for its dependencies. Returns false if it has none. */
   private addIfDependent({ after }: Job, index: number): boolean {
     const before = new Set(after?.jobs);
     if (after === undefined || before.size === 0) return false;

@@ -1,6 +1,5 @@
-// What a policy sees of one job, and does to it. It may hold a waiting job, which hides the job from
-// the scheduler, or suspend a running one. Either way the attempt continues, and `resume` submits
-// the job again.
+// What a policy sees of one job, and does to it. It may hold a waiting job, or suspend a running
+// one. Either way the attempt continues, and `resume` submits the job again.
 
 import { optional } from "../../core/base/optional.js";
 import { endOfTime, type Millis } from "../../core/base/time.js";
@@ -16,15 +15,15 @@ import { removeJob } from "./requests.js";
 export type Phase = "absent" | "waiting" | Millis;
 
 /**
- * A job that restarts on capacity that is kept for it counts as running, although its members are
- * pending, because a hold would give up that capacity.
+ * Returns a job's phase. A job that restarts on capacity that is kept for it counts as running,
+ * although its members are pending, because a hold would give up that capacity.
  */
 export function phaseOf(run: JobRun): Phase {
   if (!run.isAlive || run.pods.size === 0) return "absent";
   return run.attempt.isWaiting && !run.isRestarting ? "waiting" : run.placedAt;
 }
 
-/** The run time that a job has completed, as the mean over its members. */
+/** Implements `workedMs` of a policy's snapshot. */
 export function workedMsOf({ attempt, pods, checkpointMs, members }: JobRun): Millis {
   let sum = attempt.finishedMs;
   // A pending pod has not restored the shared checkpoint yet, but that work counts too.

@@ -29,7 +29,6 @@ export class World {
     this.events.push(at, event);
   }
 
-  /** Schedules an event after a random delay. */
   scheduleWithin(span: Span, event: () => void): void {
     this.events.push(this.now + this.random.within(span), event);
   }
@@ -41,7 +40,7 @@ export class World {
     this.schedule(this.now + late + this.random.within(confirmDelay), event);
   }
 
-  /** With the probability `memberFailures`, a time within a member's run time; otherwise Infinity. */
+  /** Draws how long after its start a member fails; Infinity if it does not. */
   drawFailure(runsForMs: Millis): Millis {
     const fails = runsForMs > 0 && this.happens(this.settings.memberFailures);
     return fails ? this.random.within({ min: 0, max: runsForMs - 1 }) : Infinity;
@@ -51,7 +50,6 @@ export class World {
     while (this.events.nextAt === this.now) this.events.pop()();
   }
 
-  /** Adds a request to the next scheduler call. */
   send(request: Request): void {
     this.requests.push(request);
   }
@@ -61,7 +59,6 @@ export class World {
     this.deferred.push(event);
   }
 
-  /** Removes and returns the requests for the next call. */
   takeRequests(): readonly Request[] {
     const { requests } = this;
     this.requests = [];
@@ -69,8 +66,8 @@ export class World {
     return requests;
   }
 
-  /** Draws no number for probability 0, so that unused features do not shift the random stream. */
   private happens(probability: number): boolean {
+    // Probability 0 draws no number, so that unused features do not shift the random stream.
     return probability > 0 && this.random.part() < probability;
   }
 }

@@ -19,7 +19,7 @@ export function expandNodes({ nodes }: Scenario, names: NameIndex): NodePlan[] {
   });
 }
 
-/** The autoscaler of a scenario; undefined where it has none. */
+/** Converts a scenario's autoscaler to that of a workload. */
 export function autoscalerOf({ autoscaler }: Scenario): Autoscaler | undefined {
   if (autoscaler === undefined) return undefined;
   const { name, capacity, attributes, most, startUp, idle } = autoscaler;
@@ -51,7 +51,6 @@ export function checkCluster(
   return checkDevices(scenario) ?? checkAutoscalerNames(scenario, nodes);
 }
 
-/** Refuses a capacity that is not a whole number of shared devices, of 1000 units each. */
 function checkDevices({ nodes, autoscaler, devices }: Scenario): ScenarioError | undefined {
   if (devices === undefined) return undefined;
   const isFractional = (kind: Pick<NodePlan, "capacity">) =>

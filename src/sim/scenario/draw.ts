@@ -1,13 +1,13 @@
 import { hashOf } from "../../core/base/hash.js";
 import { Random, type Span } from "../random.js";
 
-/** An integer that is sampled for each copy of an entry. It is constant if `min` equals `max`. */
+/** An integer that is sampled for each copy of an entry. */
 export interface Draw extends Span {
   /** The distribution, which is clamped to the range. */
   readonly shape: Shape;
 }
 
-/** The kind of a distribution, with its parameters. `even` is the uniform distribution. */
+/** The kind `even` is the uniform distribution. */
 type Shape =
   | { readonly kind: "even" }
   | { readonly kind: "choose"; readonly from: readonly number[] }

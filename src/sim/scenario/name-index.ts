@@ -49,7 +49,6 @@ export class NameIndex {
   }
 }
 
-/** The plain name for one copy, else the name with zero-padded numbers. */
 function idsOf({ name, count = 1 }: Entry): string[] {
   if (count === 1) return [name];
   const digits = String(count).length;

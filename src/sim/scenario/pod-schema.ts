@@ -6,7 +6,6 @@ import { labels } from "./scalars.js";
 const maxTextLength = 2000;
 const tooLong = `must have at most ${maxTextLength} characters`;
 
-/** Placement constraints, as in a pod spec. */
 const constraints = z
   .custom<Constraints>()
   .refine((value) => lengthOf(value) <= maxTextLength, { message: tooLong, abort: true })
