@@ -28,7 +28,7 @@ const bytes = z
   .transform((amount) => readQuantity(amount, 0) ?? Number.MAX_SAFE_INTEGER);
 const storage = z.object({ storage: bytes.optional() }).optional();
 const status = z.object({ phase: z.string().optional() }).optional();
-/** The fields that claims and volumes share, and by which they are matched. */
+/** The fields by which claims and volumes are matched. */
 const commonSpec = {
   storageClassName: z.string().default(""),
   volumeAttributesClassName: z.string().default(""),

@@ -1,7 +1,6 @@
 import { fieldKeys } from "../parsing/field-keys.js";
 import { findAnywhere, findText, type ObjectMeta } from "../parsing/object-meta.js";
 
-/** An ID with this suffix gets the pod's UID in its place. */
 const uniqueSuffix = "-uniqueautogen";
 
 /** Prefixes an ID with its namespace, except that a plain ID in `default` stays as it is. */
@@ -27,12 +26,9 @@ function givenID(pod: ObjectMeta): string | null {
   );
 }
 
-/**
- * Names an application after a pod's controller, or else the pod. The UID distinguishes a recreated
- * Job from its predecessor.
- */
 function ownID({ namespace, name, uid, ownerReferences = [] }: ObjectMeta): string {
   const self = { kind: "Pod", name, uid };
   const owner = ownerReferences.find(({ controller }) => controller === true) ?? self;
+  // The UID distinguishes a recreated Job from its predecessor.
   return [namespace, owner.kind, owner.name, owner.uid].join("/");
 }

@@ -36,7 +36,7 @@ interface GroupsRead {
   readonly faults: readonly string[];
 }
 
-/** The parsed annotations by their text. Every update of every member repeats the same one. */
+/** The parsed annotations by their text. Every update of every member repeats the same text. */
 const known = new Map<string, GroupsRead>();
 const maxCached = 100;
 

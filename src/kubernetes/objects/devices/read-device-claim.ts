@@ -33,7 +33,6 @@ export interface Configuration {
 
 /** An exact request, or one alternative of `firstAvailable`. */
 export interface AlternativeSpec {
-  /** The name of the request, or `request/alternative` for one of `firstAvailable`. */
   readonly name: string;
   readonly deviceClassName: string;
   readonly selectors: readonly SelectorSpec[];
@@ -124,14 +123,12 @@ export interface DeviceClaim {
   /** Its devices. Absent: it is not allocated. */
   readonly allocation?: DeviceAllocation | undefined;
   readonly reservedFor: readonly Consumer[];
-  /** What the drivers report about its devices. */
   readonly devices: readonly DeviceStatus[];
 }
 
 /** The annotation of a claim that a scheduler has created for extended resource requests. */
 export const extendedClaimKey = "resource.kubernetes.io/extended-resource-claim";
 
-// The schemas of the spec.
 const text = z.string();
 const toleration = z
   .object({ key: text, operator: text, value: text, effect: text, tolerationSeconds: z.number() })
@@ -164,7 +161,6 @@ const devices = z.looseObject({
 });
 const specSchema = z.object({ spec: z.object({ devices: devices.prefault({}) }) });
 
-// The schemas of the status and the finalizers.
 const deviceID = { driver: text, pool: text, device: text };
 const result = z
   .object({
@@ -248,10 +244,6 @@ function alternativeOf(name: string, read: z.infer<typeof exact>): AlternativeSp
   return { name, deviceClassName, selectors, count, adminAccess, tolerations, capacity };
 }
 
-/**
- * Names the first part of a spec that ganger cannot allocate: an unknown field or allocation mode,
- * or a request or constraint of an unknown kind. Undefined if there is none.
- */
 function findUnsupported(read: z.infer<typeof devices>): string | undefined {
   const all = read.requests.flatMap(({ exactly, firstAvailable }) => exactly ?? firstAvailable);
   const field = [

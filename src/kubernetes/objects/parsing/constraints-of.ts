@@ -14,8 +14,8 @@ export function constraintsOf(spec: Constraints): Constraints | null {
 }
 
 /**
- * The API server adds these tolerations to every pod. They only delay eviction, and dropping them
- * keeps most pods free of constraints.
+ * Whether a toleration is one that the API server adds to every pod. Those only delay eviction, and
+ * dropping them keeps most pods free of constraints.
  */
 function isAdded({ key = "", effect, tolerationSeconds }: Toleration): boolean {
   return effect === "NoExecute" && tolerationSeconds !== undefined && failures.includes(key);

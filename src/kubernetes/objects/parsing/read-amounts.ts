@@ -8,8 +8,8 @@ import { readQuantity } from "./read-quantity.js";
 export type Report = (sentence: string) => void;
 
 /**
- * Converts Kubernetes quantities to the core's units. Zeros are dropped, and invalid quantities are
- * reported and dropped.
+ * Converts Kubernetes quantities to the core's units: `cpu` becomes `vcore`, in thousandths. Zeros
+ * are dropped, and invalid quantities are reported and dropped.
  *
  * @param subject  begins the report: `Container "main"`
  */
@@ -31,7 +31,6 @@ export function readEach(
   });
 }
 
-/** The core counts vcore, in thousandths, where Kubernetes says cpu. */
 function typeOf(name: string): ResourceType {
   return name === "cpu" ? "vcore" : name;
 }

@@ -36,7 +36,6 @@ const onePod = resourcesOf([["pods", 1]]);
 /** The desired requests of a container or a pod, and then the granted ones. */
 type Requests = readonly (Quantities | undefined)[];
 
-/** Everything that the effective requests of a pod depend on. */
 interface PodRequests {
   readonly overhead: Quantities | undefined;
   /** The pod-level requests in its spec. Only these resources override those of the containers. */
@@ -70,15 +69,12 @@ export interface PodResources {
   readonly extended: readonly ContainerRequests[] | undefined;
 }
 
-/** Returns the effective requests of a pod. Invalid quantities are reported, and count as 0. */
+/** Like `readPodResources`, but returns only the effective requests. */
 export function podResourcesOf(pod: PodObject, report: Report): Resources {
   return readPodResources(pod, report).resources;
 }
 
-/**
- * Reads the effective requests of a pod, and the extended resources of each container. Invalid
- * quantities are reported, and count as 0.
- */
+/** Reads what a pod requests. Invalid quantities are reported, and count as 0. */
 export function readPodResources(
   { spec = {}, status = {} }: PodObject,
   report: Report,
@@ -115,10 +111,6 @@ export function isSidecar(container: ContainerObject): boolean {
   return container.restartPolicy === "Always";
 }
 
-/**
- * A resize that the kubelet has found infeasible will never be granted, so its desired requests are
- * left out.
- */
 function requestsOf(
   desired: Quantities | undefined,
   actual: Omit<ContainerStatus, "name"> | undefined,
@@ -127,13 +119,15 @@ function requestsOf(
   if (actual?.resources === undefined) return [desired];
   const granted = [actual.resources.requests, actual.allocatedResources];
   const resize = conditions?.find(({ type }) => type === "PodResizePending");
+  // A resize that the kubelet has found infeasible will never be granted.
   return [resize?.reason === "Infeasible" ? undefined : desired, ...granted];
 }
 
 const sharedResources = interner<Resources>();
 
 /**
- * The result is cached, because every update of every pod of a workload repeats the same requests.
+ * Computes what a pod requests. The result is cached, because every update of every pod of a
+ * workload repeats the same requests.
  */
 const cachedTotalOf = memoize((pod: PodRequests) => {
   const faults = new Set<string>();
@@ -141,7 +135,6 @@ const cachedTotalOf = memoize((pod: PodRequests) => {
   return { resources, extended: extendedOf(pod), faults };
 });
 
-/** Lists the extended resources, whose names have a `/`, by container; undefined if none. */
 function extendedOf({ containers }: PodRequests): readonly ContainerRequests[] | undefined {
   const found = containers.flatMap(({ name = "", keepsRunning, requests: [desired, granted] }) => {
     const all = Object.entries(readAmounts(desired ?? granted, "", () => {}));

@@ -33,7 +33,7 @@ import { type Placed, planDevices } from "./plan-devices.js";
  */
 type Progress = "ready" | "waiting" | "blocked" | "failed";
 
-/** How long to wait for a write or a condition: as long as kube-scheduler waits for conditions. */
+/** This is as long as kube-scheduler waits for binding conditions. */
 const timeoutMs = 600_000;
 
 /** Takes the pods of one gang, or a single pod, a step towards their bindings. */
@@ -104,7 +104,6 @@ function requestWrites(book: ClusterBook, pods: readonly PodProgress[]): void {
   }
 }
 
-/** Works out how far the claims of one placed pod are. */
 class PodProgress {
   constructor(
     private readonly book: ClusterBook,
@@ -181,7 +180,6 @@ class PodProgress {
     return "blocked";
   }
 
-  /** Checks the binding conditions of a written claim. */
   private checkConditions({ key, subject, allocation }: PlannedClaim): Progress {
     const { book, plan } = this;
     const statuses = book.devices.claims.get(key)?.devices ?? [];
@@ -208,12 +206,10 @@ class PodProgress {
     return "waiting";
   }
 
-  /** Has the pod's application reconciled at a given time, even if nothing changes. */
   private wakeAt(at: number): void {
     if (this.pod.application !== null) this.book.timers.add(this.pod.application, at);
   }
 
-  /** Keeps the pod off its node for a while, with `reason` as its pending reason. */
   private giveUp(reason: string): Progress {
     avoidNode(this.book, this.pod, this.plan.binding.nodeName, reason);
     return "failed";

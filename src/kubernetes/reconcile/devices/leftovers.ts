@@ -46,8 +46,7 @@ export function dropEndedPlans(book: ClusterBook): void {
       planners.delete(key, pod);
       changed.claims.add(key);
       const hold = holds.find(key);
-      // The write has arrived, but the pod has lost its node. The claim is then a leftover that is
-      // due at once.
+      // The write has arrived, but the pod has lost its node.
       if (hold?.state === "observed" && isSent && isUnplaced(pod)) leftovers.set(key, book.now);
       if (hold?.state !== "assumed" || planners.get(key).size > 0) continue;
       holds.remove(hold);
@@ -82,10 +81,6 @@ export function markLeavingConsumers(book: ClusterBook, key: string): void {
   }
 }
 
-/**
- * Whether Kubernetes removes a pod from its claims: it has ended, or is being deleted while
- * unbound.
- */
 function isDone({ facts }: Pod): boolean {
   return facts.hasEnded || (facts.isLeaving && facts.nodeName === null);
 }
@@ -141,8 +136,8 @@ function release(book: ClusterBook, claim: DeviceClaim, first: Pod, pods: readon
 }
 
 /**
- * Whether a claim shows the release of these consumers: they are removed, and it is deallocated
- * unless it has other consumers. An extended claim is released only when it is gone.
+ * Whether a claim shows the release of these consumers. An extended claim is released only when it
+ * is gone.
  */
 function isReleased(claim: DeviceClaim, uids: readonly string[]): boolean {
   if (claim.isExtended || claim.reservedFor.some(({ uid }) => uids.includes(uid))) return false;
@@ -167,9 +162,6 @@ function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): 
   return isPinned ? unplaced(users.get(key)) : [];
 }
 
-/**
- * Whether a pod of this scheduler is pending, has no node in the core, and is not being deleted.
- */
 function isUnplaced({ application, facts, inCore, releaseType }: Pod): boolean {
   const isPending = facts.nodeName === null && !facts.hasEnded && !facts.isLeaving;
   return application !== null && isPending && inCore.as !== "allocation" && releaseType === null;

@@ -49,7 +49,6 @@ export function findNeeds(book: ClusterBook, pod: Pod, shared: SharedClaims): Po
   return needs.build(extended);
 }
 
-/** Collects the needs of one pod: add each claim and extended resource, and then call `build`. */
 class NeedsBuilder {
   private readonly claims: ClaimNeed[] = [];
   /** By resource name: the pod's own requests plus the devices that are charged so far. */
@@ -58,7 +57,6 @@ class NeedsBuilder {
   /** Everything about the pod's devices that limits its choice of nodes. It becomes the key. */
   private readonly keyParts: unknown[] = [];
   private generated = noResources;
-  /** The first reason found why the pod cannot be scheduled. */
   private problem: string | undefined;
 
   constructor(

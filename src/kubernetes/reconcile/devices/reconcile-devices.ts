@@ -3,9 +3,8 @@
 // each pod's to its requests. For example, a node that publishes eight GPUs gets 8 of their
 // resource, and a pod that claims two requests 2.
 //
-// The watch collects what has changed in `book.devices.changed`. `reconcileDevices` works that off
-// before the nodes and pods are sent to the core. It sends nothing itself, but marks a node or pod
-// as dirty or stale.
+// The watch collects the changes, and `reconcileDevices` applies them before the nodes and pods are
+// sent to the core. It sends nothing itself, but marks a node or pod as dirty or stale.
 
 import { isSame } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, markDirty, markStale, replan } from "../../cache/cluster-book.js";
@@ -22,7 +21,7 @@ import {
 import { claimKeysOf, findNeeds } from "./pod-needs.js";
 import { SharedClaims } from "./shared-claims.js";
 
-/** Adds the counts of devices to the changed nodes and pods, and releases the leftover claims. */
+/** Applies what has changed in `book.devices.changed`, and releases the leftover claims. */
 export function reconcileDevices(book: ClusterBook): void {
   const { changed, needs, users, claims, leftovers } = book.devices;
   reconcileInventory(book);
@@ -175,7 +174,6 @@ function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
   if (isChanged && !book.devices.plans.has(pod)) markStale(book, [pod]);
 }
 
-/** Records the devices of a bound pod in `lastHolds`. */
 function rememberHolds({ devices }: ClusterBook, pod: Pod): void {
   const keys = [...devices.claimsByPod.get(pod.facts.uid)];
   const holds = keys.flatMap((key) => devices.holds.find(key) ?? []);

@@ -11,9 +11,7 @@ interface Sharing {
    * The oldest placed pod. The pods of this scheduler come first, because only they have a queue.
    */
   readonly holder: Pod | undefined;
-  /** The pods whose requests include the claim's devices. */
   readonly charged: ReadonlySet<Pod>;
-  /** The pods that the claim can be reserved for. */
   readonly admitted: ReadonlySet<Pod>;
 }
 
@@ -41,9 +39,9 @@ export class SharedClaims {
     return this.find(key)?.holder?.application?.id;
   }
 
-  /** Returns undefined for a claim that is neither shared nor full, which needs no decision. */
   private find(key: string): Sharing | undefined {
     const { users, claims } = this.book.devices;
+    // A claim that is neither shared nor full needs no decision.
     if (users.get(key).size < 2 && !claims.get(key)?.reservedFor[maxConsumers - 1])
       return undefined;
     return this.known.getOrInsertComputed(key, () => this.survey(key));

@@ -1,5 +1,3 @@
-// What the eviction of pods that have not started would gain, and what it would cost their job.
-
 import { refuseNode } from "../../../constraints/index.js";
 import { amountOf, typesOf } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, jobKeyOf } from "../../cache/cluster-book.js";
@@ -10,8 +8,8 @@ import type { PodFacts } from "../../objects/pods/read-pod.js";
 import { defaultBackoffLimit, retriesOfIndex } from "../../objects/read-job.js";
 
 /**
- * Finds which waiting pods an eviction would help, at one instant. An outage stops thousands of
- * pods, so pods of the same size and constraints share their answers.
+ * Finds which waiting pods the eviction of a stuck pod would help, at one instant. An outage stops
+ * thousands of pods, so pods of the same size and constraints share their answers.
  */
 export class EvictionGains {
   private readonly waiting = new MultiMap<string, Pod>();
@@ -68,11 +66,9 @@ export function retriesAfterEvicting(book: ClusterBook, pods: readonly Pod[]): n
   return left.reduce((least, each) => Math.min(least, each), Infinity);
 }
 
-/**
- * The retries that a pod's job has left after `evicted` pods are evicted. Nothing replaces a bare
- * pod or a driver, and the retries of an operator are unknown, so these count as having none.
- */
 function retriesAfter({ jobs }: ClusterBook, pod: PodFacts, evicted: number): number {
+  // Nothing replaces a bare pod or a driver, and the retries of an operator are unknown, so these
+  // count as having none.
   if (pod.isOriginator) return -evicted;
   if (jobKeyOf(pod) === "")
     return /^(Replica|Stateful)Set\//.test(`${pod.controller}`) ? Infinity : -evicted;

@@ -36,7 +36,7 @@ function findWorkload(book: ClusterBook, pod: PodFacts): string | undefined {
   return `${kind} ${quote(`${namespace}/${name}`)}`;
 }
 
-/** Adds a pod to the index of such workloads, or removes it. */
+/** Adds a pod to the index of the workloads that `findWorkload` identifies, or removes it. */
 export function indexWorkload(book: ClusterBook, pod: Pod, operation: "add" | "delete"): void {
   const { workloads } = book;
   const key = operation === "add" ? findWorkload(book, pod.facts) : workloads.keys.get(pod);

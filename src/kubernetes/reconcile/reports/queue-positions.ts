@@ -3,8 +3,9 @@ import { listWaitingJobs } from "../../../watch/status/waiting-jobs.js";
 import type { Shim } from "../shim.js";
 import type { WaitingPod } from "./waiting-pods.js";
 
-// Each start moves every job behind it. So that it rewrites few pods, only the first positions are
-// exact, of each range behind them only one job changes, and only a few pods of a job show it.
+// Each start moves every job behind it, and each new text is a write to a pod. So only the first
+// positions are exact. The others are shown as ranges, and a start changes the text of only one job
+// in each range. Only a few pods of a job show its position.
 
 const maxExactPosition = 20;
 const maxPodsPerJob = 8;

@@ -27,8 +27,9 @@ export function whyEvicted(book: ClusterBook, { facts }: Pod, release: Release):
 }
 
 /**
- * An eviction that is not the pod's fault is hidden from its Job, unless that asks to count
- * evictions: it must not run twice, or its JobSet restarts on a failure.
+ * Decides whether to hide from a Job an eviction that is not its pod's fault. It is hidden unless
+ * the Job asks to count evictions, because it must not run twice, or its JobSet restarts on a
+ * failure.
  *
  * @returns whether it is hidden, and the end of the message if the Job can still suffer
  */

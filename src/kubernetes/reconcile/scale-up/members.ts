@@ -24,7 +24,6 @@ const nodeTypeKeys = [
   "karpenter.sh/nodepool",
 ];
 
-/** The most pods into which a remainder is divided, unless it states its number of pods. */
 const maxPieces = 500;
 
 /** The pod for one ask of a demand. The first ask also brings those of the remainder. */

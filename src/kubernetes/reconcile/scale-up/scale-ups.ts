@@ -1,6 +1,5 @@
 // Asks a node autoscaler for the nodes of whole gangs. It does so with buffers of virtual pods
-// (`virtual-pods.ts`). `plan` returns the buffers that should exist now, and its caller writes
-// them. They cover:
+// (`virtual-pods.ts`). The caller of `plan` writes the buffers. They cover:
 //
 // - each demand that would start if the cluster had more nodes;
 // - capacity that is in use without a bound pod, so that its nodes are not removed as empty. That
@@ -9,9 +8,8 @@
 // The nodes may never all arrive, and those that do would idle. So an application with a demand has
 // an *attempt*, which alternates between two phases. While `withdrawAt` is set, its nodes are
 // requested. If the gang has not started by then, the request is withdrawn, and `retryAt` is set
-// for a backoff. The next request avoids the topology domains that have failed, or the flavor. For
-// example, with a timeout of 15 minutes, the backoffs last 7.5, 15, 22.5 and then always 30
-// minutes, plus some jitter.
+// for a backoff. For example, with a timeout of 15 minutes, the backoffs last 7.5, 15, 22.5 and
+// then always 30 minutes, plus some jitter.
 
 import { addCount } from "../../../constraints/placed-pods.js";
 import { hashOf } from "../../../core/base/hash.js";
@@ -37,9 +35,7 @@ import { type Buffer, toBuffers } from "./virtual-pods.js";
 
 /** The most buffers in one namespace. Further gangs are left to their Unschedulable pods. */
 const maxBuffersPerNamespace = 200;
-/** The backoff grows by half a timeout with each failure, up to so many. */
 const maxBackoffSteps = 4;
-/** How many of the latest domains that have timed out an attempt avoids. */
 const maxFailedDomains = 8;
 /**
  * If a gang is not submitted this long after its request's deadline, its attempt is dropped without
@@ -151,7 +147,7 @@ export class ScaleUps {
     });
   }
 
-  /** Leaves an application to its Unschedulable pods: ends its attempt, and returns no buffers. */
+  /** Leaves an application to its Unschedulable pods. */
   private fallBack({ id }: Application, reason: string): readonly Buffer[] {
     this.attempts.delete(id);
     this.causes.delete(id);
@@ -159,10 +155,6 @@ export class ScaleUps {
     return [];
   }
 
-  /**
-   * Whether an attempt has ended: its application is gone, was not submitted in time, has no
-   * pending pod, or has another number of allocated members than when the attempt began.
-   */
   private isOver(id: string): boolean {
     const { applications, partition, canScaleUp } = this.shim.book;
     const app = applications.get(id);
@@ -290,7 +282,6 @@ function usesClaims({ devices, resourcesWithoutDevices }: Pod["facts"]): boolean
   return Boolean(devices?.claims ?? resourcesWithoutDevices);
 }
 
-/** A buffer without replicas, which only carries the attempt while nothing is requested. */
 function emptyBufferOf(app: Application, settings: PauseSettings): readonly Buffer[] {
   const pod = { namespace: firstOf(app).namespace, labels: {}, constraints: null, resources: {} };
   return toBuffers(app.id, [pod], settings).map((buffer) => ({ ...buffer, replicas: 0 }));

@@ -16,7 +16,7 @@ import { type PauseSettings, pausePodSpec } from "../../objects/pods/pause-pod.j
 import type { Attempt } from "../../objects/read-buffer.js";
 import { requiredTermsOf } from "../flavors.js";
 
-/** A pod that exists only in an autoscaler's simulation, which keeps capacity free for it. */
+/** A pod that exists only in an autoscaler's simulation. */
 export interface VirtualPod extends Pod {
   readonly resources: Resources;
 }
@@ -24,11 +24,10 @@ export interface VirtualPod extends Pod {
 /** Equal virtual pods of one application: a CapacityBuffer and its PodTemplate. */
 export interface Buffer {
   readonly applicationID: string;
-  /** The `namespace` of its pods, in which it is created. */
   readonly namespace: string;
   /** Changes with the template, and is the same under every leader. */
   readonly name: string;
-  /** The pod template, which describes a pause pod. */
+  /** The template of a pause pod. */
   readonly template: object;
   readonly replicas: number;
   readonly attempt?: Attempt;
