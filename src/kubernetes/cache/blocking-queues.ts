@@ -13,7 +13,7 @@ export class BlockingQueues {
   /** By path: each queue as it was at the rejection, and the applications that it kept out. */
   private readonly blocks = new Map<string, { queue: Queue; apps: WeakSet<Application> }>();
 
-  /** Records the draining and dynamic queues that the placement of a rejected application reads. */
+  /** Records such queues among those that the placement of a rejected application reads. */
   add(partition: Partition, app: Application, request: AddApplication): void {
     for (const queue of listConsultedQueues(partition, request)) {
       if (queue.state !== "Draining" && queue.settings.managed) continue;

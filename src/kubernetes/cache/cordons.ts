@@ -8,13 +8,12 @@ import type { PodFacts } from "../objects/pods/read-pod.js";
 import { cordoned, isCordonTaint, type NodeFacts } from "../objects/read-node.js";
 import type { Node, Pod } from "./entries.js";
 
-/** What pods that tolerate the cordon need of a node. */
+/** What a pod that tolerates the cordon needs of a node. */
 interface Need {
   readonly constraints: Constraints;
   readonly resources: Resources;
 }
 
-/** A need, and how many pods have it. */
 interface SharedNeed extends Need {
   readonly key: string;
   count: number;
@@ -26,7 +25,6 @@ export class Cordons {
   private readonly needs = new Map<string, SharedNeed>();
   private readonly byPod = new Map<Pod, readonly SharedNeed[]>();
 
-  /** Whether a pending pod tolerates the cordon. */
   get isAnyTolerated(): boolean {
     return this.needs.size > 0;
   }
@@ -69,7 +67,7 @@ export function toleratesCordon(constraints: Constraints | null): constraints is
   return tolerations != null && findTaint([cordoned], tolerations) === undefined;
 }
 
-/** A pod also stands for the members of its gang that do not exist yet. */
+/** Lists the needs of a pod, and of the members of its gang that do not exist yet. */
 function needsOf({ constraints, resources, gang }: PodFacts): readonly Need[] {
   const needs: Need[] = toleratesCordon(constraints) ? [{ constraints, resources }] : [];
   for (const group of gang?.taskGroups ?? []) {

@@ -16,7 +16,6 @@ export class DisruptionBudgets {
     else this.byNamespace.set(namespace, budgets);
   }
 
-  /** How many of the victims would be evicted in violation of a budget. */
   countViolations(victims: readonly PodFacts[]): number {
     const used = new Map<Budget, number>();
     return victims.filter(({ namespace, name, labels, isLeaving }) => {

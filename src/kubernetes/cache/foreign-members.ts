@@ -9,13 +9,12 @@ export class ForeignMembers {
   private readonly byUID = new Map<string, PodFacts>();
   private readonly byApplication = new MultiMap<string, PodFacts>();
 
-  /** @param pod  with the application that it would have as ganger's */
+  /** Adds a pod, which must have the application ID that it would have under ganger. */
   add(pod: PodFacts): void {
     this.byUID.set(pod.uid, pod);
     this.byApplication.add(pod.applicationID, pod);
   }
 
-  /** Removes a member, and returns it if there was one. */
   remove(uid: string): PodFacts | undefined {
     const pod = this.byUID.get(uid);
     if (pod !== undefined) this.byApplication.delete(pod.applicationID, pod);

@@ -18,7 +18,7 @@ export class Outcomes {
    * Starts to watch for the outcome of an accepted application or a placed pod. Earlier failures of
    * the application are forgotten, because they have been retried.
    *
-   * @param jobKey  of the pod's Job, if that is in the book
+   * @param jobKey  the key of the pod's Job, if that is in the book
    */
   watch(app: Application, queue: string, jobKey: string | undefined): void {
     if (jobKey === undefined) this.applications.set(app, { queue });
@@ -31,7 +31,6 @@ export class Outcomes {
     if (known && outcome && known.outcome !== "failed") known.outcome = outcome;
   }
 
-  /** Reports the outcome of an application that has no member left. */
   noteEmpty(app: Application): void {
     const known = this.applications.get(app);
     this.applications.delete(app);

@@ -12,7 +12,7 @@ const creationTimeoutMs = 10_000;
 
 /**
  * Records that a placeholder pod may now exist on its node, or with false that its creation was
- * refused. Other kinds of action are ignored.
+ * refused.
  */
 export function trackSentPlaceholder(book: ClusterBook, action: Action, mayExist: boolean): void {
   if (action.kind !== "createPlaceholder") return;

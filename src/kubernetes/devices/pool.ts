@@ -33,12 +33,10 @@ export interface Device {
   readonly id: string;
   readonly driver: string;
   readonly pool: string;
-  /** The device as its slice describes it. */
   readonly facts: DeviceFacts;
   readonly reach: Reach;
   /** Its own taints, and those of the DeviceTaintRules that select it. */
   readonly taints: readonly Taint[];
-  /** The counters that it consumes. */
   readonly counters: readonly Counter[];
 }
 
@@ -128,10 +126,9 @@ export function buildPool(
   };
 }
 
-/** The counters of a pool, by `counterSet/name`. */
+/** By `counterSet/name`. */
 type Counters = ReadonlyMap<string, Counter>;
 
-/** Creates the counters that the slices define, still without takers. */
 function countersOf(slices: readonly SliceFacts[]): Counters {
   const sets = slices.flatMap(({ sharedCounters }) => sharedCounters);
   return new Map(

@@ -23,7 +23,7 @@ export class Selector {
   private readonly verdicts = new WeakMap<DeviceFacts, Verdict>();
   private credit = maxCredit;
 
-  /** @param program  or why it cannot be evaluated */
+  /** @param program  the compiled expression, or why it cannot be evaluated */
   constructor(private program: Program | string) {}
 
   /** Why it cannot be evaluated for any device. */

@@ -19,13 +19,11 @@ import type { Attachment, Disk } from "../objects/read-attachments.js";
 
 /** Creates the node filter for attachment limits and required drivers. */
 export function attachLimitHost(book: ClusterBook): ConditionsHost {
-  // A node gets a new list of members whenever they change, so the list serves as a cache key.
   const podsByMembers = new WeakMap<readonly AskedMember[], readonly PodFacts[]>();
-  // A member without a pod may hold capacity for the replacement of a lost pod, and counts like it.
+  // A held place counts like the pod that was lost.
   const findFacts = (member: AskedMember): PodFacts | undefined =>
     findMember(book, member)?.facts ??
     book.applications.get(member.applicationID)?.expected?.get(member.key)?.facts;
-  // The members with volumes, and the pods that the core does not schedule.
   const podsOn = ({ id, members }: Site): readonly PodFacts[] => {
     const own = podsByMembers.getOrInsertComputed(members, () =>
       members.flatMap((member) => findFacts(member) ?? []).filter(({ claims }) => claims),
@@ -64,7 +62,6 @@ export function attachLimitHost(book: ClusterBook): ConditionsHost {
  * Says why a node cannot attach the volumes of a pod; undefined if it can.
  *
  * @param neighbours  the other pods that count as being on the node
- * @param counted  whether the attachments of victims count too
  */
 export function refuseAttachments(
   book: ClusterBook,
@@ -116,7 +113,7 @@ export function stopExpectingDetachments({ storage }: ClusterBook, nodeName: str
   for (const { name } of byNode.get(nodeName)) ofVictims.delete(name);
 }
 
-/** A set of disks, as handles by driver. */
+/** The handles of disks, by driver. */
 type DiskSet = MultiMap<string, string>;
 
 function has(disks: DiskSet, { driver, handle }: Disk): boolean {

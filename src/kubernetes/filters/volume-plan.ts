@@ -9,7 +9,7 @@ import { type Claim, type Volume, zoneKeys } from "../objects/read-storage.js";
 
 /** Matches unbound claims to volumes, pod after pod, so that no volume is used twice. */
 export class VolumePlan {
-  /** The volume that was chosen for each claim, by its key. Null: one will be provisioned. */
+  /** By claim key. Null: one will be provisioned. */
   private readonly byClaim = new Map<string, Volume | null>();
   /** The names of the chosen volumes. */
   private readonly taken = new Set<string>();

@@ -73,13 +73,16 @@ function decompress(path: string): Buffer {
   }
 }
 
-/** Only lines that end in a line feed are complete. */
+/** Yields the complete lines, which end in a line feed. */
 function* linesOf(data: Buffer): Generator<string> {
   for (let from = 0, to = data.indexOf(10); to >= 0; from = to + 1, to = data.indexOf(10, from))
     yield data.toString("utf8", from, to);
 }
 
-/** The checksums of gzip guard the contents, and the core rejects a malformed request. */
+/**
+ * Parses a line with few checks: the checksums of gzip guard the contents, and the core rejects a
+ * malformed request.
+ */
 function parseEntry(path: string, line: string): Notes | CallEntry {
   try {
     const entry: Notes | CallEntry = JSON.parse(line);

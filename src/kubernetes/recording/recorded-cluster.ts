@@ -12,7 +12,7 @@ import type { Notes, PodNote, ReasonNote } from "./format.js";
 
 /** The pods and nodes of a segment as far as it has been read, for the node filters of a replay. */
 export class RecordedCluster {
-  /** Selectors, affinity, taints, spread and ports. Volumes and devices are not recorded. */
+  /** The filters for selectors, affinity, taints, spread and ports. */
   readonly host: HostCallbacks;
   /** By application ID. */
   readonly reasons = new Map<string, NonNullable<ReasonNote["reason"]>>();

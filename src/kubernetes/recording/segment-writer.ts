@@ -42,7 +42,6 @@ const segmentsPerFolder = 8;
 
 /** One file of a recording. Its writes never throw. */
 export class SegmentWriter {
-  /** The error after which nothing more is written; undefined while the segment works. */
   fault: string | undefined;
   private readonly name: string;
   /** The lines that were added since the last flush. */
@@ -88,12 +87,11 @@ export class SegmentWriter {
    */
   get isFull(): boolean {
     const { start, calls, settings } = this;
-    // The calls normally get an eighth of the folder. Beside a large snapshot they get twice its
-    // size, so that snapshots take at most a third of the space.
+    // Beside a large snapshot the calls get twice its size, so that snapshots take at most a third
+    // of the space.
     const limit = Math.max(settings.maxBytes / segmentsPerFolder, 2 * start.bytes);
     return (
       calls.length + this.backlogLength > Math.max(minCallsLength, 2 * start.length) ||
-      // The calls never get more than half of what the snapshot leaves.
       calls.bytes > Math.min(limit, (settings.maxBytes - start.bytes) / 2)
     );
   }
@@ -120,9 +118,6 @@ export class SegmentWriter {
     return join(this.settings.directory, this.name);
   }
 
-  /**
-   * Runs a write after all earlier ones, unless the segment has failed. An error becomes its fault.
-   */
   private enqueue(write: () => Promise<void>): void {
     this.writing = this.writing
       .then(() => (this.fault === undefined ? write() : undefined))
@@ -131,7 +126,6 @@ export class SegmentWriter {
       });
   }
 
-  /** Writes lines in chunks, and adds their size to `part`. */
   private async writeAll(lines: Iterable<string>, part: typeof this.start): Promise<void> {
     let chunk = "";
     for (const line of lines) {

@@ -32,11 +32,11 @@ import { classResourcePrefix, type DeviceClass } from "../../objects/devices/rea
 
 const maxCachedClaims = 1000;
 
-/** The DeviceClasses, and the resource names under which their devices are counted. */
+/** The DeviceClasses, with their compiled selectors and resource names. */
 export class ClassIndex {
   readonly byName = new Map<string, DeviceClass>();
   private readonly compileSelector = selectorCompiler();
-  /** Each class with its compiled selectors, the newest class first. */
+  /** The newest class comes first. */
   private selectors: readonly (readonly [DeviceClass, readonly Selector[]])[] = [];
   /** The cached results of `compile`, by the JSON of the claim. */
   private readonly compiled = new Map<string, CompiledClaim | string>();
@@ -48,12 +48,10 @@ export class ClassIndex {
    * would give other results later.
    */
   private readonly talliedByPool = new Map<Pool, readonly string[]>();
-  /** By class name: the resource names that one of its devices is charged as. */
+  /** The results of `chargesOf`, by class name. */
   private charges = new Map<string, readonly string[]>();
-  /** By extended resource name: the class that serves plain requests for it. */
   private classByExtendedName = new Map<string, string>();
 
-  /** Compiles the selectors of the classes, and forgets all pools and compiled claims. */
   reset(): void {
     const classes = [...this.byName.values()].sort(
       (a, b) => b.createdAt - a.createdAt || compare(a.name, b.name),
@@ -75,7 +73,6 @@ export class ClassIndex {
     this.talliedByPool.set(pool, keys);
   }
 
-  /** Undoes `add`. */
   remove(pool: Pool): void {
     for (const key of this.talliedByPool.get(pool) ?? []) addCount(this.tally, key, -1);
     this.talliedByPool.delete(pool);
@@ -106,8 +103,8 @@ export class ClassIndex {
         .filter(({ name }) => ownSets.length > 0 && ownSets.every((names) => names.includes(name)))
         .flatMap(({ extendedResourceName }) => extendedResourceName || []);
       this.charges.set(own.name, [...new Set([resourceNameOf(own), ...enclosingNames])]);
-      // If several classes have the same extended resource name, the newest serves it, which is the
-      // first in `classes`. The name is served only if one of those classes has a device.
+      // If several classes have the same extended resource name, the newest serves it. The name is
+      // served only if one of those classes has a device.
       const newest = classes.find((each) => resourceNameOf(each) === resourceNameOf(own)) ?? own;
       if (own.extendedResourceName && ownSets.length > 0)
         this.classByExtendedName.set(own.extendedResourceName, newest.name);

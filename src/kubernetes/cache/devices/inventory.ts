@@ -42,7 +42,7 @@ export class Inventory {
   private readonly slices = new Map<string, SliceFacts>();
   /** By pool ID (`driver/pool`): the names of its slices. */
   private readonly sliceNames = new MultiMap<string, string>();
-  /** The DeviceTaintRules by name. */
+  /** By name. */
   private readonly rules = new Map<string, TaintRule>();
   /** By pool ID. */
   private readonly pools = new Map<string, Pool>();
@@ -50,13 +50,12 @@ export class Inventory {
   private readonly poolsByNode = new MultiMap<string, Pool>();
   /** By node name: the latest result of `withDevices`, and the stock that it has counted. */
   private readonly stocks = new Map<string, { readonly node: NodeFacts; readonly stock: Stock }>();
-  /** The IDs of the pools that the next `refresh` rebuilds. */
   private readonly changedPools = new Set<string>();
   /** The names of the classes that select a device of a network pool. */
   private networkClasses: ReadonlySet<string> = new Set();
   private hasChangedClasses = false;
 
-  /** Whether there is no pool and no cached node, so that no node's counts can need an update. */
+  /** If true, no node's counts can need an update. */
   get isEmpty(): boolean {
     return this.pools.size + this.stocks.size === 0;
   }
@@ -89,8 +88,6 @@ export class Inventory {
       classes.reset();
       for (const [id, pool] of this.pools) if (!changedPools.has(id)) classes.add(pool);
     }
-    // A pool that names its nodes affects only those. A network pool, like a changed class, may
-    // affect any node.
     const nodes = new Set<string>();
     let affectsAllNodes = hasChangedClasses;
     for (const id of changedPools) {
@@ -147,9 +144,7 @@ export class Inventory {
     return this.stocks.get(nodeName)?.stock ?? noStock;
   }
 
-  /**
-   * Drops the cached stock of a node, so that the next `withDevices` looks its devices up again.
-   */
+  /** Has the next `withDevices` look the devices of a node up again. */
   forget(nodeName: string): void {
     this.stocks.delete(nodeName);
   }

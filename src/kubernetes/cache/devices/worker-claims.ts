@@ -23,7 +23,7 @@ export function leaderWorkerSetOf({ namespace, labels }: PodFacts): string | und
   return name && labels[operatorKeys.lwsIndex] === "0" ? `${namespace}/${name}` : undefined;
 }
 
-/** Undefined unless the pod is a leader of a known LeaderWorkerSet. */
+/** Finds the claims of a pod's workers; undefined unless it leads a known LeaderWorkerSet. */
 export function findWorkerClaims(
   { workerTemplates, templates, inventory: { classes } }: DeviceCache,
   leader: PodFacts,

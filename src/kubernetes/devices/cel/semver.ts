@@ -35,7 +35,7 @@ export function renderVersion({ numbers, prerelease }: Version): string {
   return numbers.join(".") + (prerelease.length > 0 ? `-${prerelease.join(".")}` : "");
 }
 
-/** Negative if `a` precedes `b`. */
+/** Orders two versions: negative if `a` precedes `b`. */
 export function compareVersions(a: Version, b: Version): number {
   for (const [i, own] of a.numbers.entries()) {
     if (own !== b.numbers[i]) return Number(own - (b.numbers[i] ?? 0n));

@@ -38,16 +38,13 @@ export function deviceHost(book: ClusterBook): ConditionsHost {
     conditionsOf: (ask, sites) => {
       if (ask.placeholder && inventory.isEmpty) return null;
       // A placeholder needs a node with devices for the claims that its member is expected to have.
-      // If it has no such claims, its pod can use only the node's plain extended resources.
       if (ask.placeholder) {
         const expected = expectedClaimConditions(book, ask, (each) => isPresent(each, sites));
         return expected ?? placeholderConditions(book, ask);
       }
-      // An ask with an empty key stands for a part of the capacity that a gang holds in sum for
-      // future members. It too needs devices for their expected claims.
+      // So does a part of a gang's remainder, which has an empty key.
       if (ask.key === "" && !inventory.isEmpty)
         return expectedClaimConditions(book, ask, (each) => isPresent(each, sites));
-      // Any other ask is a real pod.
       const pod = allNeeds.size === 0 ? undefined : findMember(book, ask);
       const needs = pod && allNeeds.get(pod);
       if (!pod || !needs) return null;
@@ -130,7 +127,6 @@ class DeviceFilter {
     const others = this.othersOn(site);
     const nominees = this.nomineesBeside(others, site);
     if (others.length + nominees.length === 0) return this.emptyPlan.tryPods([pod], target);
-    // The pods outside its gang choose first, then the nominees, and then the gang.
     const plan = new DevicePlan(book);
     const isPeer = (other: Pod): boolean => batchOf(other) === batchOf(pod);
     const strangers = others.filter((other) => !isPeer(other));
@@ -145,8 +141,8 @@ class DeviceFilter {
   }
 
   /**
-   * Lists the nominees that are not among `others`. Only those of the previous leader are needed,
-   * because the core's own nominations are members of the node.
+   * Lists the previous leader's nominees that are not among `others`. The core's own nominations
+   * are members of the node.
    */
   private nomineesBeside(others: readonly Pod[], site: Site): readonly Pod[] {
     const nominees = inheritedNomineesOn(this.book, site.id, [this.pod]);

@@ -2,9 +2,9 @@
 // `DevicePlan` lays tentative choices over the allocations in the book, so that later attempts find
 // those devices taken.
 //
-// A hold is "freed" if its pods are gone, or the core is trying them as victims. Its devices then
-// count as free, although its claim is deallocated only later. The field `held` means something
-// else: the devices that are kept for the replacements of lost gang members.
+// A hold is "freed" if each of its pods is gone or leaving, or is being tried as a victim. Its
+// devices then count as free, although its claim is deallocated only later. The field `held` means
+// something else: the devices that are kept for the replacements of lost gang members.
 //
 // For example, a node has two GPUs, and a running pod has the first. A new pod gets the second. A
 // further pod fails, unless the core tries the running pod as a victim, which frees its hold.
@@ -98,8 +98,6 @@ export class DevicePlan {
         ? !fresh.some(({ key }) => key === hold.key) && !isFreed(hold)
         : this.reused.has(hold.key) || reused.includes(hold.key) || !isFreed(hold);
     const taken = this.takenWith(held, pods, isKept);
-    // A claim may have lost its pods, and its devices may have been promised to another claim. A
-    // new pod would keep it allocated, and so break that promise.
     const contested = existing.find(({ key }) => this.isContested(key, node, isKept, taken));
     if (contested !== undefined)
       return `${contested.subject}: its devices are promised to another claim`;
@@ -114,7 +112,7 @@ export class DevicePlan {
 
   /**
    * Whether other claims rely on the release of a claim's observed allocation, because they have
-   * been given its devices. Such a claim can get no new pod.
+   * been given its devices. A new pod would keep the claim allocated, and so break that promise.
    */
   private isContested(
     key: string,
@@ -136,9 +134,8 @@ export class DevicePlan {
   }
 
   /**
-   * Returns the shares that this plan has given away, plus those that are kept for lost gang
-   * members (`held`). The applications of `pods` are exempt: a replacement may take its own gang's
-   * devices.
+   * Returns the shares in `taken`, plus those in `held`. The applications of `pods` are exempt: a
+   * replacement may take its own gang's devices.
    */
   private takenWith(
     held: readonly HeldDevices[],
@@ -309,8 +306,7 @@ function findExtendedClaim(
 }
 
 /**
- * Returns the test of whether a hold is freed for an attempt on a node. It is if each pod of its
- * claim is leaving the claim anyway, or is being tried as a victim. The core tries a victim by
+ * Returns the test of whether a hold is freed for an attempt on a node. The core tries a victim by
  * taking it off its node for the moment.
  *
  * @param isPresent  whether a pod of another node is still on that node

@@ -6,7 +6,7 @@ import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Hold } from "../../cache/devices/holds.js";
 import type { Application } from "../../cache/entries.js";
 
-/** The device allocations that a lost pod had, with its application and UID. */
+/** The device allocations that a lost pod had. */
 export interface HeldDevices {
   readonly app: Application;
   readonly uid: string;

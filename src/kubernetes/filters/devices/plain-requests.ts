@@ -30,7 +30,7 @@ function plainOf(user: Pick<PodFacts, "resources" | "resourcesWithoutDevices">):
   return user.resourcesWithoutDevices ?? user.resources;
 }
 
-/** A placeholder pod is created on its node without a claim, so it cannot use devices. */
+/** Keeps a placeholder off devices, because its pod is created on its node without a claim. */
 export function placeholderConditions(book: ClusterBook, ask: AskedMember): Conditions | null {
   const { classes } = book.devices.inventory;
   const types = typesOf(ask.resources).filter((type) => classes.findServing(type));

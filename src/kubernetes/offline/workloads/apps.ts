@@ -5,7 +5,7 @@ import { kueueQueueKey } from "./pod-groups.js";
 import { count, parseField, podTemplate } from "./spec-schema.js";
 import { type Controller, labelled, replicate } from "./workload.js";
 
-// Kueue admits these kinds through their pods, so it copies its queue label to them.
+// Kueue admits the kinds in this file through their pods, so it copies its queue label to them.
 
 const deploymentSpec = z.object({ replicas: count.default(1), template: podTemplate });
 

@@ -12,7 +12,6 @@ import { annotated, labelled, type NewPod, type Workload } from "./workload.js";
 
 /** The annotation that names a Volcano queue. */
 export const volcanoQueueKey = "scheduling.volcano.sh/queue-name";
-/** The label that names a KAI queue. */
 const kaiQueueKey = "kai.scheduler/queue";
 /** The label that names a Kueue queue. */
 export const kueueQueueKey = "kueue.x-k8s.io/queue-name";

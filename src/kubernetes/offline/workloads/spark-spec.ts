@@ -32,7 +32,6 @@ const factor = text.regex(/^[0-9]*\.?[0-9]+$/, "a number such as 0.2").transform
 const cpu = text.refine((given) => readQuantity(given, 3) !== undefined, "an amount such as 500m");
 const isTrue = text.transform((given) => given.toLowerCase() === "true");
 
-/** The settings of the driver, or of each executor. */
 const roleSpec = z
   .object({
     instances: count,
@@ -97,7 +96,7 @@ export function requestsOf(
   return { milliCpu: readQuantity(requested ?? 1, 3) ?? 0, memoryMiB: memoryOf(spec, role) };
 }
 
-/** Returns the memory request of a driver or an executor, in MiB. The default heap is 1 GiB. */
+/** Returns the memory request of a driver or an executor, in MiB. */
 function memoryOf(spec: SparkSpec, role: SparkRole): number {
   const heap = spec[role].memory ?? findProperty(spec, `${role}.memory`, memory) ?? 1024;
   const overheadFactor =
@@ -113,7 +112,6 @@ function memoryOf(spec: SparkSpec, role: SparkRole): number {
       findProperty(spec, `${role}.minMemoryOverhead`, memory) ?? 384,
     );
   if (role === "driver") return heap + overhead;
-  // An executor also gets the memory of its Python workers, and off-heap memory if that is enabled.
   const python = spec.type === "Python" && findProperty(spec, "executor.pyspark.memory", memory);
   const offHeap =
     findProperty(spec, "memory.offHeap.enabled", isTrue) &&
@@ -121,11 +119,7 @@ function memoryOf(spec: SparkSpec, role: SparkRole): number {
   return heap + overhead + (python || 0) + (offHeap || 0);
 }
 
-/**
- * Returns the number of executors that the driver asks for when it starts: `instances`, by default
- * 1. With dynamic allocation, it is the largest of `instances`, `initialExecutors` and
- * `minExecutors`, each 0 by default.
- */
+/** Returns the number of executors that the driver asks for when it starts. */
 export function initialExecutorsOf(spec: SparkSpec): number {
   const { executor, dynamicAllocation: dynamic } = spec;
   const instances = executor.instances ?? findProperty(spec, "executor.instances", countText);
@@ -147,10 +141,6 @@ export function propertiesUnder(
   return Object.fromEntries(matching.map(([key, value]) => [key.slice(start.length), value]));
 }
 
-/**
- * Reads the Spark property `spark.NAME`; undefined if it is not set. Throws `InvalidObject` if it
- * does not match the schema.
- */
 function findProperty<Value>(
   { sparkConf }: SparkSpec,
   name: string,

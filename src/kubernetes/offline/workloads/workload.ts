@@ -31,7 +31,7 @@ export interface NewPod extends PodObject {
 /** The pods that the controller of one kind creates. May throw `InvalidObject`. */
 export type Controller = (workload: Workload) => readonly NewPod[];
 
-/** A workload with more pods is rejected. */
+/** A workload with more pods than this is rejected. */
 export const maxPods = 10_000;
 
 /** Thrown before a workload expands beyond `maxPods`. */
