@@ -12,7 +12,6 @@ const maxPathLength = 200;
 /** The children of a queue by name. */
 type Branch = Map<string, Branch>;
 
-/** The queues of a log. */
 interface LogQueues {
   readonly root: QueueConfig;
   /** The full path of each logged queue. */
@@ -73,7 +72,7 @@ export function validPathFor(text: string): string {
   return names.join(".");
 }
 
-/** Returns the conflict if the leaf would be above or below another one. */
+/** Adds a leaf, or returns the conflict if it would be above or below another one. */
 function addLeaf(root: Branch, path: string, leaves: Set<Branch>): string | undefined {
   let branch = root;
   for (const name of path.split(".")) {

@@ -21,7 +21,6 @@ export interface ClusterPlan {
   readonly warnings?: readonly string[];
 }
 
-/** A number of identical nodes. */
 interface NodeKind {
   readonly count: number;
   readonly capacity: Resources;

@@ -1,12 +1,11 @@
-// Reads a pod list of Alibaba's GPU trace of 2023, whose files are called "openb". Each row is one
-// pod, and becomes a job of one member in the single queue `root.pods`. The nodes come from a
-// separate list, which `openb-nodes.ts` reads.
+// The files of Alibaba's GPU trace of 2023 are called "openb". Each row of a pod list is one pod,
+// and becomes a job of one member in the single queue `root.pods`. The nodes come from a separate
+// list, which `openb-nodes.ts` reads.
 //
 // Pods can share a GPU, so GPUs are counted in thousandths: a row with `num_gpu` 1 and `gpu_milli`
 // 500 requests half a GPU, as `gpu: 500`. Times are seconds from the start of the trace.
 //
-// The list is read twice. The first pass finds its latest time, at which the pods without a
-// deletion time end. The second pass builds the jobs.
+// The list is read twice. The first pass finds its latest time. The second pass builds the jobs.
 
 import { amountOf, resourcesOf, typesOf } from "../../core/model/resources/resources.js";
 import { clusterCapacityOf, findFitError } from "../fit.js";
@@ -43,12 +42,10 @@ export function readOpenb(
 ): WorkloadRead {
   if (nodes === undefined) return { ok: false, message: missingNodes("the trace's node list") };
   const capacity = clusterCapacityOf(nodes);
-  // The node affinity for each value of `gpu_spec`, built once and shared by its pods.
   const tags = new Map<string, Tags>();
   const ids = new UniqueNames("#");
   const tally = new RowTally();
   const jobs: Job[] = [];
-  // The latest time in the list, in seconds. It stays 0 if the list has no times.
   let logEnd = 0;
   let rows = 0;
   // The first pass builds no job, so a list that is too long is refused before it fills the heap.
@@ -92,7 +89,6 @@ type Tags = Readonly<Record<string, string>>;
  * the list.
  *
  * @param logEnd  the latest time in the list, in seconds; 0 if it has no times
- * @param tagsOf  returns the tags that restrict a pod to the GPU models of its `gpu_spec`
  */
 function readPod(
   { line, text, count }: OpenbRow,
@@ -138,9 +134,6 @@ function tagsFor(models: string): Tags {
   return affinityTags([[allowed]]);
 }
 
-/**
- * Builds a workload with one FIFO queue, which packs pods onto the nodes whose GPUs are fullest.
- */
 function workloadOf(jobs: readonly Job[], nodes: readonly NodePlan[]): Workload {
   const queues = [{ name: "pods", applicationSortPolicy: "fifo" }] as const;
   const root = { name: "root", parent: true, submitAcl: "*", queues };

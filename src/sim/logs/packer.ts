@@ -30,13 +30,11 @@ import { type LoggedJob, minRunTimeMs } from "./job-log.js";
 interface Packed {
   /** The task groups without run times. Empty if the nodes cannot hold the request. */
   readonly groups: readonly MemberSeen[];
-  /** The placement constraints of the members. */
   readonly tags: MemberPlan["tags"];
-  /** The finished groups for each run time. */
   readonly byRunTime: Map<Millis, readonly MemberPlan[]>;
 }
 
-/** Divides the requests of jobs into members that fit a set of nodes. */
+/** Each packer serves one set of nodes, such as a Slurm partition. */
 export class Packer {
   private readonly capacity: ClusterCapacity;
   /**
@@ -112,12 +110,11 @@ export class Packer {
     return couldShare ? { ...this.tags, [distinctNodesTag]: "true" } : this.tags;
   }
 
-  /** Says why this many members of one size cannot fit the empty nodes; undefined if they can. */
   private findMisfit(id: string, members: number, size: Resources): string | undefined {
     return findFitError(id, [{ name: "worker", members, size }], this.capacity);
   }
 
-  /** Divides a request by the three rules at the top of this file. Empty if nothing fits. */
+  /** Divides a request by the three rules at the top of this file. */
   private divide({ size, members, nodeCount }: LoggedJob): readonly MemberSeen[] {
     if (members !== null) {
       return this.findMisfit("", members, size) ? [] : [{ name: "worker", members, size }];
@@ -136,8 +133,7 @@ export class Packer {
     // Rule 3, and rule 2 without such a kind. Each kind of node suggests a number of members: the
     // nodes needed, or the logged count if that is higher.
     const counts = kinds.map(({ needed }) => Math.max(needed, nodeCount ?? 0));
-    // If none of those fits, 2, 4 and 8 times as many are tried, since smaller members can fill
-    // nodes of mixed sizes.
+    // Multiples are tried too, since smaller members can fill nodes of mixed sizes.
     for (const count of [1, 2, 4, 8].flatMap((factor) => counts.map((each) => each * factor))) {
       const groups = splitEvenly(size, count);
       const total = groups.reduce((sum, group) => sum + group.members, 0);

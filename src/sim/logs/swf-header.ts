@@ -3,7 +3,6 @@ import { escapeControls } from "../../protocol/escape-controls.js";
 import { atMostInAll, type NodePlan } from "../workload.js";
 import { missingNodes, numberNodes } from "./nodes.js";
 
-/** The header comments of an SWF log. */
 interface Header {
   /** Names the installation. */
   readonly title: string;
@@ -29,10 +28,7 @@ export function readHeader(text: string): Header {
   return { title: `jobs of ${escapeControls(owner)}`, originAt, nodes: nodesOf(values) };
 }
 
-/**
- * Divides the header's processors evenly over its nodes, or returns an error message. The first
- * nodes get the remainder.
- */
+/** Divides the header's processors evenly over its nodes. The first nodes get the remainder. */
 function nodesOf(values: ReadonlyMap<string, string>): readonly NodePlan[] | string {
   const processors = countIn(values.get("MaxProcs") ?? values.get("MaxNodes"));
   const nodes = Math.min(countIn(values.get("MaxNodes")) || processors, processors);

@@ -76,10 +76,9 @@ export class ManifestPods {
     return undefined;
   }
 
-  /** Returns whether the object is the first of its identity. */
+  /** Notes the object's identity, and returns whether it is the first with it. */
   private noteIdentity(object: KubernetesObject): boolean {
     const { name, generateName, uid } = object.metadata ?? {};
-    // Objects that have only a `generateName` may repeat.
     if (!name && generateName) return true;
     // In a history, a name can be used again after its object was deleted, so the UID counts too.
     const id = this.history.hasFinished ? `${keyOf(object)} ${uid}` : keyOf(object);
@@ -88,7 +87,6 @@ export class ManifestPods {
     return true;
   }
 
-  /** Adds the pods of one object. One of a history that cannot be replayed is counted in `tally`. */
   private add(object: KubernetesObject, name: string): LogFault | undefined {
     const { history, tally } = this;
     const planned = this.plan(object);
@@ -127,7 +125,6 @@ export class ManifestPods {
     ]);
   }
 
-  /** Notes the times, the share and the Kueue labels of each pod. Fails if one runs too long. */
   private describePods(
     object: KubernetesObject,
     pods: readonly PodFacts[],
@@ -163,7 +160,6 @@ function keyOf(object: KubernetesObject): string {
   return `${object.metadata?.namespace} ${nameOf(object)}`;
 }
 
-/** Says which feature of a pod cannot be simulated; null if there is none. */
 function findUnsupported({ unsupported, devices }: PodFacts): string | null {
   const claims =
     "Resource claims (spec.resourceClaims) are not simulated. Request the devices as a plain " +
@@ -177,10 +173,7 @@ function findUnsupported({ unsupported, devices }: PodFacts): string | null {
  */
 const aboutAdmission = /Kueue admits it|kueue\.x-k8s\.io\/queue-name is ignored/;
 
-/**
- * Leaves out the objects whose controller is in the list too. An export may have both a workload
- * and the Jobs or pods that it created, which must not count twice.
- */
+/** Leaves out the objects whose controller is in the list too, so that no pod counts twice. */
 function withoutDependents(objects: readonly KubernetesObject[]): readonly KubernetesObject[] {
   const uids = new Set(objects.flatMap(({ metadata }) => metadata?.uid || []));
   return objects.filter(({ metadata = {} }) => !uids.has(findController(metadata)?.uid ?? ""));

@@ -8,7 +8,7 @@
 // 2. An application's pods are split into attempts. In a gang, an attempt is the pods that ran
 //    without a gap. Outside a gang, each pod is an attempt.
 // 3. A preempted attempt and the attempts that repeat it are joined into a run.
-// 4. Each run becomes a job, with the arrival of its first attempt and the run time of its last.
+// 4. Each run becomes a job.
 //
 // For example, a gang arrives at 9:00, is preempted at 9:30, and runs again from 10:00 to 12:00. It
 // becomes one job that arrives at 9:00 and runs for 2 hours.
@@ -22,7 +22,6 @@ import { peakOf } from "../../wait-gap.js";
 import type { Job, MemberPlan } from "../../workload.js";
 import type { RecordedPod } from "./recorded-pods.js";
 
-/** Pods that are simulated as one job. */
 interface Run {
   /** The pods of the first attempt, which give the job's arrival and its wait. */
   readonly first: readonly RecordedPod[];
@@ -51,7 +50,7 @@ export interface RecordedJobs {
    * The gangs that could start with fewer pods, but that wait for all of them in the simulation.
    */
   readonly rigid: readonly string[];
-  /** How long preempted pods took to stop, and their controllers to create them again. */
+  /** How long preempted pods took to stop, and their controllers to create them again (medians). */
   readonly settings: Pick<SimulationSettings, "confirmDelay" | "backOff">;
 }
 
@@ -108,10 +107,7 @@ function minimumsOf([pod]: readonly RecordedPod[]): Map<string | null, number> {
   return new Map(isPlain ? gang.taskGroups.map(({ name, minMember }) => [name, minMember]) : []);
 }
 
-/**
- * Whether a gang could start with fewer pods on the real cluster, but must wait for all of them in
- * the simulation, because `minimumsOf` cannot tell which of its pods are optional.
- */
+/** Whether a gang has optional pods, but `minimumsOf` cannot tell which they are. */
 function staysRigid({ last }: Run): boolean {
   const { gang, placedAt } = last[0] ?? {};
   if (gang === undefined || minimumsOf(last).size > 0) return false;
@@ -136,10 +132,6 @@ function keptQueuePositions(runs: readonly Run[]): boolean {
   return 2 * kept.length > restarted.length;
 }
 
-/**
- * Returns the simulation's delays from the recording's medians: how long a preempted pod took to
- * stop (`confirmDelay`), and how long until its replacement appeared (`backOff`).
- */
 function delaysOf(pods: readonly RecordedPod[], runs: readonly Run[]): RecordedJobs["settings"] {
   const stops = pods.flatMap(({ preemptedAt, endedAt }) =>
     preemptedAt && endedAt ? endedAt - preemptedAt : [],
@@ -183,7 +175,7 @@ function attemptsOf(pods: readonly RecordedPod[]): RecordedPod[][] {
 
 /**
  * Joins attempts into runs. An attempt whose pods were all preempted is continued by the next
- * attempt that appeared after it had started. Any other attempt begins a run of its own.
+ * attempt that appeared after it had started.
  */
 function joinAttempts(attempts: readonly (readonly RecordedPod[])[]): Run[] {
   const runs: (Run & { last: Run["last"] })[] = [];
@@ -206,7 +198,6 @@ function joinAttempts(attempts: readonly (readonly RecordedPod[])[]): Run[] {
   return runs;
 }
 
-/** Builds the job of a run, as a list that is empty if the run has no pods. */
 function jobOf(id: string, { first, last }: Run, period: RecordedPeriod, medianMs: Millis): Job[] {
   const [pod] = first;
   if (pod === undefined) return [];

@@ -17,7 +17,7 @@ export interface RecordedPod {
   shape: MemberShape;
   readonly size: Resources;
   readonly pod: Pod | undefined;
-  /** When the core first had it. */
+  /** When the pod first appeared in the core. */
   readonly askedAt: Millis;
   /** When it got its node; undefined if it never did. */
   placedAt?: Millis | undefined;
@@ -32,7 +32,7 @@ export class RecordedPods {
   /** By UID, in order of appearance. */
   readonly all = new Map<string, RecordedPod>();
 
-  /** Takes over the snapshot at the start of a segment. */
+  /** Updates the pods from the snapshot at the start of a segment. */
   applyState(state: SchedulerState, cluster: RecordedCluster): void {
     const members = [...(state.partitions[0]?.applications.rows() ?? [])]
       .flatMap(({ asks, allocations }) => [...asks.rows(), ...allocations.rows()])
@@ -43,7 +43,7 @@ export class RecordedPods {
       this.observe(state, cluster, { applicationID, allocationKey: key });
   }
 
-  /** Takes over the members that a call has touched. */
+  /** Updates the pods that a call has touched. */
   applyCall(
     state: SchedulerState,
     cluster: RecordedCluster,
@@ -91,7 +91,7 @@ export class RecordedPods {
     };
     this.all.set(name.allocationKey, Object.assign(pod, { submission, shape, endedAt: undefined }));
     if (pod.placedAt === undefined) pod.gang = submission.gang;
-    // A binding may have been denied.
+    // A pod whose binding was denied is pending again, and loses its `placedAt`.
     pod.placedAt = allocation && (pod.placedAt ?? now);
     pod.nodeID = allocation?.nodeID;
     if (allocation?.released === "PREEMPTED_BY_SCHEDULER") pod.preemptedAt ??= now;

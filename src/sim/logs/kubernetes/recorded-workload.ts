@@ -69,8 +69,7 @@ export function workloadOfRecording(replayed: Replayed): WorkloadRead {
   const tagsOf = (recorded: RecordedPod) => {
     const { namespace, labels, hostPorts, constraints } = recorded.pod ?? {};
     const refused = refusedBy(recorded).filter((text) => usable.has(text));
-    // A pod that no rule concerns gets no tags. If no pod has any, the simulation needs no node
-    // filter.
+    // If no pod gets tags, the simulation needs no node filter.
     if (!hasConstraints && !constraints?.nodeSelector && !hostPorts && refused.length === 0)
       return undefined;
     return podTags({

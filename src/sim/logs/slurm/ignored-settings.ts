@@ -75,7 +75,10 @@ export function warnOfIgnoredSettings(entries: readonly ConfEntry[]): string[] {
 
 type Finding = readonly [keys: string, instead: string];
 
-/** Weights, features and GPU types matter only if the nodes differ in them. */
+/**
+ * Finds the ignored settings of nodes and partitions. Weights, features and GPU types matter only
+ * if the nodes differ in them.
+ */
 function nodeAndPartitionFindings(entries: readonly ConfEntry[]): Finding[] {
   const nodes = entries.filter(({ kind }) => kind === "nodename").map(({ values }) => values);
   const differ = (read: (node: ConfEntry["values"]) => string | readonly string[]): boolean =>
