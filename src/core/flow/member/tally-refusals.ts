@@ -11,7 +11,7 @@ const mostNodes = inOrder<HostRefusal>(
 );
 
 /**
- * Counts the host's filter reasons over the nodes with enough free capacity.
+ * Counts the reasons for which an ask's node filter refuses the nodes with enough free capacity.
  *
  * @param replaced  the placeholder that the ask would replace, if any
  */

@@ -1,7 +1,7 @@
 // Reads a SparkApplication of the Kubeflow Spark operator for a dry run, and computes what Spark
 // would request for it. The manifest has no pod requests. Spark derives them from its own settings,
-// each of which can be a field of the spec or a Spark property in `sparkConf`. A field overrides
-// the property that it stands for.
+// which are fields of the spec or Spark properties in `sparkConf`. If both give an amount, the
+// field wins.
 //
 // The memory of a pod is its JVM heap plus an overhead. By default the overhead is 10 % of the
 // heap, or 40 % for Python and R, but at least 384 MiB. For example, a Scala executor with a heap

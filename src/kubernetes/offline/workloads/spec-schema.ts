@@ -4,7 +4,7 @@ import type { PodObject } from "../../objects/parsing/pod-object.js";
 import { quote } from "../../objects/parsing/quote.js";
 import { labels, podSchema, text } from "../object-schema.js";
 
-/** A number of replicas. */
+/** A whole number from 0, such as replicas or seconds. */
 export const count = z.int("a non-negative integer").min(0);
 
 /** The size of a group of pods. */
