@@ -13,7 +13,7 @@ import { renderForecast } from "../../query/forecast/render-forecast.js";
 import { renderDuration, renderResources, renderTime } from "../../query/render-amount.js";
 import { type PreemptionRecord, preemptionCauses } from "../preemptions.js";
 import type { Filter } from "./filter.js";
-import type { ListedJob, WaitingJob } from "./host-details.js";
+import type { ListedJob, NodeProblem, WaitingJob } from "./host-details.js";
 import { type Content, type Html, html } from "./html.js";
 import type { Inventory } from "./inventory.js";
 import type { Page } from "./paging.js";
@@ -32,6 +32,14 @@ export interface View {
   readonly filter: Filter;
   /** The address of this page with only one filter. */
   readonly linkTo: (parameter: "job" | "queue", value: string) => string;
+}
+
+/** A view with the details that are looked up once for all sections. */
+export interface DetailedView extends View {
+  /** The nodes that are drained or that the host names, by id. */
+  readonly problems: ReadonlyMap<string, NodeProblem>;
+  /** The first job of each row with its explanation, by id, if it has pending members. */
+  readonly explained: ReadonlyMap<string, WaitingJob>;
 }
 
 const [maxNameLength, maxReasonLength, maxNodes] = [120, 600, 4];
@@ -62,13 +70,9 @@ export function pageOfRows<Job extends ListedJob>(
   return { ...page, items: page.items.map((job) => arrays.get(arrayOf(job)) ?? [job]) };
 }
 
-/** Renders running jobs. `waiting` explains those that have pending members, by id. */
-export function renderRunning(
-  rows: readonly Row<ListedJob>[],
-  waiting: ReadonlyMap<string, WaitingJob>,
-  view: View,
-): Html {
-  const { source, partition } = view;
+/** Renders running jobs, with the reason of any members that are still pending. */
+export function renderRunning(rows: readonly Row<ListedJob>[], view: DetailedView): Html {
+  const { source, partition, explained } = view;
   const cells = rows.map((row) => {
     const { applicationID: id } = row[0];
     const apps = row.flatMap((job) => partition.applications.get(job.applicationID) ?? []);
@@ -78,7 +82,7 @@ export function renderRunning(
     const limit = details?.runTimeLimitMs ?? apps[0]?.submission.runTimeLimitMs;
     const used = sumOf(apps.map(({ allocated }) => allocated));
     const size = details && sumOf(row.map(() => details.resources));
-    const pending = waiting.get(id);
+    const pending = explained.get(id);
     return [
       renderJob(row, view),
       ...renderOwner(row[0], view),
@@ -94,19 +98,11 @@ ${pending.forecast && renderForecast(pending.forecast, source.now)}`,
   return table(["Job", "User", "Queue", "Nodes", "Resources", "Elapsed", "Limit"], cells);
 }
 
-/**
- * Renders waiting jobs, each with its position among all of them, whatever the filter.
- *
- * @param explained  the first job of each row with its explanation, by id
- */
-export function renderWaiting(
-  rows: readonly Row<QueuedJob>[],
-  explained: ReadonlyMap<string, WaitingJob>,
-  view: View,
-): Html {
+/** Renders waiting jobs, each with its position among all of them, whatever the filter. */
+export function renderWaiting(rows: readonly Row<QueuedJob>[], view: DetailedView): Html {
   const { now, describeJob } = view.source;
   const cells = rows.map((row) => {
-    const job = explained.get(row[0].applicationID) ?? row[0];
+    const job = view.explained.get(row[0].applicationID) ?? row[0];
     // The first runs of an array may have been preempted, which says nothing of the others' wait.
     const isUntried = ({ applicationID }: ListedJob): boolean =>
       describeJob?.(applicationID)?.startedAt === undefined;

@@ -4,7 +4,7 @@ import { renderAmount, renderTime } from "../../query/render-amount.js";
 import type { NodeProblem } from "./host-details.js";
 import { type Html, html } from "./html.js";
 import type { RunningJob } from "./inventory.js";
-import type { View } from "./job-tables.js";
+import type { DetailedView, View } from "./job-tables.js";
 import { gpusFirst, renderBar } from "./resource-use.js";
 
 const maxReasonsLength = 600;
@@ -42,11 +42,8 @@ export function listNodeIDs(
 }
 
 /** Renders a card for each node, with a bar for each of its main resources. */
-export function renderNodeCards(
-  ids: readonly string[],
-  problems: ReadonlyMap<string, NodeProblem>,
-  { partition, linkTo }: View,
-): Html {
+export function renderNodeCards(ids: readonly string[], view: DetailedView): Html {
+  const { partition, problems, linkTo } = view;
   const cards = ids.map((id) => {
     const node = partition.nodes.get(id);
     const { total = {}, allocated = {}, occupied = {}, windows = [] } = node ?? {};

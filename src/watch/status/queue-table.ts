@@ -2,12 +2,12 @@ import { compare } from "../../core/base/order.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import type { Queue } from "../../core/model/queue/queue.js";
 import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
-import type { SchedulerState } from "../../core/model/state.js";
 import { type FairShare, fairSharesOf } from "../../query/entitlement/fair-shares.js";
 import { renderAmount } from "../../query/render-amount.js";
 import { ownMax } from "../records/queue.js";
 import type { Filter } from "./filter.js";
 import { type Html, html } from "./html.js";
+import type { View } from "./job-tables.js";
 import { renderBar } from "./resource-use.js";
 
 /** The queues of a partition, each before its descendants. */
@@ -20,30 +20,20 @@ export function listQueues({ queues }: Partition, filter: Filter): Queue[] {
 }
 
 /** A row for each resource of each queue. */
-export function renderQueues(
-  state: SchedulerState,
-  partition: Partition,
-  queues: readonly Queue[],
-  linkOf: (path: string) => string,
-): Html {
-  const shares = fairSharesOf(state, partition.name);
+export function renderQueues(queues: readonly Queue[], view: View): Html {
+  const shares = fairSharesOf(view.source.state, view.partition.name);
   const amounts = ["Used", "Guaranteed", "Fair share", "Maximum", "Pending"];
   return html`<table>
 <thead><tr><th>Queue</th><th>Resource</th>
 ${amounts.map((name) => html`<th class="amount">${name}</th>`)}
 <th>Of the cluster</th></tr></thead>
-${queues.map((queue) => rowsOf(partition, queue, shares.get(queue.path), linkOf(queue.path)))}
+${queues.map((queue) => rowsOf(queue, shares.get(queue.path), view))}
 </table>
 <p class="soft">Orange is usage above a guarantee, which other queues may reclaim.
 The line marks the guarantee. Only queues that share by weight have a fair share.</p>`;
 }
 
-function rowsOf(
-  partition: Partition,
-  queue: Queue,
-  share: FairShare | undefined,
-  link: string,
-): Html {
+function rowsOf(queue: Queue, share: FairShare | undefined, { partition, linkTo }: View): Html {
   const { path, allocated, pending, settings } = queue;
   const [guaranteed, max] = [settings.guaranteed?.max, ownMax(partition, queue) ?? undefined];
   const limited = settings.parent === null ? [] : [guaranteed, max];
@@ -55,7 +45,7 @@ function rowsOf(
   const names = path.split(".");
   const name = html`<th rowspan="${Math.max(1, types.length)}"
 style="padding-left: ${names.length - 1}rem">
-<a href="${link}" title="${path}">${names.at(-1)}</a></th>`;
+<a href="${linkTo("queue", path)}" title="${path}">${names.at(-1)}</a></th>`;
   if (types.length === 0)
     return html`<tbody><tr>${name}<td colspan="7" class="soft">idle</td></tr></tbody>`;
   const rows = types.map((type, i) => {

@@ -14,7 +14,12 @@ import { type QueueRecord, queueTree } from "../records/queue.js";
 import { listGroups, listUsers } from "../records/usage.js";
 import { Filter } from "./filter.js";
 import { type Page, pageOf, RequestError } from "./paging.js";
-import { pageOfWaitingJobs, type StatusSource, selectPreemptions } from "./status-source.js";
+import {
+  describeWaiting,
+  listAllWaiting,
+  type StatusSource,
+  selectPreemptions,
+} from "./status-source.js";
 
 /** One record, or a page of a list. */
 export type RestAnswer = { readonly record: unknown } | { readonly page: Page<unknown> };
@@ -30,6 +35,8 @@ interface RouteContext {
 type Route = (context: RouteContext) => RestAnswer;
 
 const recordsPerPage = 100;
+/** Explaining is costly, so a page of waiting jobs is shorter than others. */
+const jobsPerPage = 20;
 
 function paged(list: (context: RouteContext) => readonly unknown[]): Route {
   return (context) => ({ page: pageOf(list(context), context.query, recordsPerPage) });
@@ -72,6 +79,14 @@ function endedApplications(...states: readonly string[]): Route {
   );
 }
 
+/** A page of the waiting jobs that the parameters `queue` and `job` select, with explanations. */
+function waitingJobs({ source, partition, query }: RouteContext): RestAnswer {
+  const filter = new Filter(query, partition.nodes.keys(), source);
+  const selected = listAllWaiting(source, partition.name).filter((job) => filter.hasJob(job));
+  const page = pageOf(selected, query, jobsPerPage);
+  return { page: { ...page, items: describeWaiting(source, partition.name, page.items) } };
+}
+
 function findQueue(queue: QueueRecord | undefined, path: string): QueueRecord | undefined {
   if (queue === undefined || queue.queuename === path) return queue;
   const child = queue.children?.find(({ queuename }) => isBelow(path, queuename));
@@ -111,9 +126,7 @@ const routes: ReadonlyMap<string, Route> = new Map(
     ),
     "usage/users": paged(({ source, partition }) => listUsers(source.state, partition.name)),
     "usage/groups": paged(({ source, partition }) => listGroups(source.state, partition.name)),
-    waiting: ({ source, partition, query }) => ({
-      page: pageOfWaitingJobs(source, partition, query),
-    }),
+    waiting: waitingJobs,
     preemptions: paged(({ source, partition, query }) =>
       selectPreemptions(source, partition.name, new Filter(query, partition.nodes.keys(), source)),
     ),
