@@ -142,10 +142,8 @@ function listPendingAsks(
   for (const request of requests) {
     if (request.kind !== "ask") continue;
     const { applicationID, partitionName = defaultPartition } = request;
-    askingApps.set(JSON.stringify([partitionName, applicationID]), {
-      partitionName,
-      applicationID,
-    });
+    const app = { partitionName, applicationID };
+    askingApps.set(JSON.stringify(app), app);
   }
   return lookInto(state, host, (view) =>
     Object.freeze([...askingApps.values()].flatMap((app) => findPendingAsk(view, app) ?? [])),

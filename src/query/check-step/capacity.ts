@@ -15,7 +15,6 @@ import { heldOn } from "../../core/model/application/ask.js";
 import type { Node } from "../../core/model/node/node.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import { type FindLimit, findGroupLimit, findUserLimit } from "../../core/model/queue/limit.js";
-import type { Queue } from "../../core/model/queue/queue.js";
 import { isBelow } from "../../core/model/queue/tree.js";
 import type { Usage } from "../../core/model/queue/usage.js";
 import { sumOf } from "../../core/model/resources/amounts.js";
@@ -47,7 +46,7 @@ function* queuesWithinMaximum(step: Step): Iterable<string> {
     const earlier = step.before.queues.get(queue.path);
     const max = queue.settings.max?.max ?? noResources;
     for (const type of exceededTypes(max, queue.allocated, earlier?.allocated)) {
-      const cause = causeInQueue(step, queue, type);
+      const cause = causeAmong(step, placedBelow(step.after, queue.path), type);
       const found = `${type} ${amountOf(queue.allocated, type)} of ${amountOf(max, type)}`;
       if (cause !== undefined) yield `I-15 ${queue.path} ${found}: ${cause}`;
     }
@@ -126,10 +125,6 @@ function causeOnNode(step: Step, node: Node, type: ResourceType): string | undef
     placedIn(step.after).filter((one) => one.allocation.nodeID === node.id),
     type,
   );
-}
-
-function causeInQueue(step: Step, queue: Queue, type: ResourceType): string | undefined {
-  return causeAmong(step, placedBelow(step.after, queue.path), type);
 }
 
 /**

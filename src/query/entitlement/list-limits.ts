@@ -37,14 +37,11 @@ export function listLimits(
   user: string,
   groups: readonly string[],
 ): readonly LimitStanding[] {
-  const levels = pathToRoot(queuePath).map((path) => {
-    return { path, limits: queues.get(path)?.settings.limits ?? [] };
-  });
-  const group = chargedGroup(
-    levels.map(({ limits }) => limits),
-    groups,
-  );
-  const standings = levels.flatMap(({ path, limits }) => {
+  const paths = pathToRoot(queuePath);
+  const limitsAt = (path: string): readonly Limit[] => queues.get(path)?.settings.limits ?? [];
+  const group = chargedGroup(paths.map(limitsAt), groups);
+  const standings = paths.flatMap((path) => {
+    const limits = limitsAt(path);
     const ofUser = standing("user", path, user, findUserLimit(limits, user), users);
     if (group === null) return ofUser;
     return [...ofUser, ...standing("group", path, group, findGroupLimit(limits, group), charged)];
