@@ -7,16 +7,15 @@ const width = 30;
 const intervalMs = 200;
 
 /** A terminal progress bar for a number of runs. */
-export class RunsBar {
-  private readonly line: StatusLine;
+export class RunsBar extends StatusLine {
   private readonly startedAt: number;
   private shown = { done: -1, at: 0 };
 
   constructor(
-    private readonly io: Io,
+    io: Io,
     private readonly runs: number,
   ) {
-    this.line = new StatusLine(io);
+    super(io);
     this.startedAt = io.now();
     this.show(0);
   }
@@ -27,7 +26,7 @@ export class RunsBar {
    * @param worked  `done` plus the finished parts of the runs in progress
    */
   show(done: number, worked: number = done): void {
-    if (!this.line.isTerminal) return;
+    if (!this.isTerminal) return;
     const at = this.io.now();
     if (done === this.shown.done && at - this.shown.at < intervalMs) return;
     this.shown = { done, at };
@@ -36,10 +35,6 @@ export class RunsBar {
     const left = ((at - this.startedAt) / part) * (1 - part);
     // The start of a run is mostly loading, which says little about the rest.
     const rest = worked < 0.05 ? "" : `, about ${renderShortDuration(left)} left`;
-    this.line.show(`[${bar}] ${renderPercent(part)}, ${done} of ${this.runs} runs${rest}`);
-  }
-
-  clear(): void {
-    this.line.clear();
+    this.draw(`[${bar}] ${renderPercent(part)}, ${done} of ${this.runs} runs${rest}`);
   }
 }

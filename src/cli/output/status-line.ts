@@ -2,18 +2,17 @@ import type { Io } from "../io.js";
 
 const eraseLine = "\r\x1b[K";
 
-/** A self-overwriting line on stderr. Silent unless stderr is a terminal. */
-export class StatusLine {
+/** A self-overwriting line on stderr, which a subclass draws only if `isTerminal`. */
+export abstract class StatusLine {
   private isShown = false;
 
-  constructor(private readonly io: Io) {}
+  constructor(protected readonly io: Io) {}
 
-  get isTerminal(): boolean {
+  protected get isTerminal(): boolean {
     return this.io.stderr.isTTY === true;
   }
 
-  show(text: string): void {
-    if (!this.isTerminal) return;
+  protected draw(text: string): void {
     this.isShown = true;
     this.io.stderr.write(`${eraseLine}${text}`);
   }
