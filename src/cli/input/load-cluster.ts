@@ -7,7 +7,6 @@
 // query/live-cluster.ts does the reading.
 
 import { existsSync, statSync } from "node:fs";
-import type { LocalQueues } from "../../kubernetes/offline/local-queues.js";
 import { OfflineCluster, type OfflineOptions } from "../../kubernetes/offline/offline-cluster.js";
 import {
   type KubernetesObject,
@@ -15,31 +14,24 @@ import {
   readObjects,
 } from "../../kubernetes/offline/read-objects.js";
 import { streamObjects } from "../../kubernetes/offline/stream-objects.js";
-import type { SchedulerConfig } from "../../protocol/config/index.js";
-import type { QueueSource } from "../../sim/queues/source.js";
 import { plural } from "../../sim/row-account.js";
 import { listNames, show } from "../../sim/scenario/messages.js";
 import type { ClusterFiles } from "../query/arguments.js";
 import { sizeLimits, tooLarge } from "./file-text.js";
 import { reasonOf } from "./files.js";
-import { expectLoaded, type LoadError, loadQueues } from "./load-queues.js";
+import { expectLoaded, type LoadError, loadQueues, type QueuesLoaded } from "./load-queues.js";
 import { streamText } from "./read-text.js";
 import type { SchedulerNames } from "./scheduler-names.js";
 
 /** The input of `buildCluster`, from exported files or a live cluster. */
-export type ClusterRead =
-  | {
-      readonly ok: true;
-      readonly config: SchedulerConfig;
-      /** For queues imported from Kueue: the queue to which each LocalQueue leads. */
-      readonly localQueues?: LocalQueues | undefined;
-      /** Set if the queues are those of another scheduler. */
-      readonly source?: QueueSource | undefined;
-      /** The nodes, the pods, and any other objects that were read. */
-      readonly objects: readonly KubernetesObject[];
-      readonly warnings: readonly string[];
-    }
-  | LoadError;
+export type ClusterRead = (QueuesLoaded & ClusterObjects) | LoadError;
+
+interface ClusterObjects {
+  readonly ok: true;
+  /** The nodes, the pods, and any other objects that were read. */
+  readonly objects: readonly KubernetesObject[];
+  readonly warnings: readonly string[];
+}
 
 /** The result of `buildCluster`. */
 export interface LoadedCluster {

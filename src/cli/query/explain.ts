@@ -9,7 +9,7 @@ import type { Millis } from "../../core/base/time.js";
 import { schedulerNamesOf } from "../../kubernetes/cache/scheduler-names.js";
 import type { ApplicationStatus } from "../../kubernetes/offline/application-status.js";
 import { explain } from "../../query/explain.js";
-import { count, quote } from "../../query/render-amount.js";
+import { count, quote, renderSome } from "../../query/render-amount.js";
 import { loadObjects } from "../input/load-cluster.js";
 import { expectLoaded } from "../input/load-queues.js";
 import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
@@ -132,9 +132,8 @@ function renderNotFound(
   name: string,
 ): string {
   const waiting = statuses.filter(({ outcome }) => outcome !== "runs");
-  const ids = waiting.slice(0, 5).map(({ applicationID }) => applicationID);
-  const more = waiting.length > ids.length ? ` and ${waiting.length - ids.length} more` : "";
-  const rest = ids.length === 0 ? "nothing is pending" : `pending: ${ids.join(", ")}${more}`;
+  const ids = waiting.map(({ applicationID }) => applicationID);
+  const rest = ids.length === 0 ? "nothing is pending" : `pending: ${renderSome(ids, 5)}`;
   return explainAbsence(context, name) ?? `there is no application or pod ${quote(name)}; ${rest}`;
 }
 
