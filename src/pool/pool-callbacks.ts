@@ -30,11 +30,9 @@ export function poolCallbacks(
   return {
     conditionsOf: (ask, sites) => {
       const { tags, resources } = ask;
-      const {
-        [avoidTag]: avoid = "",
-        [selectorTag]: selection = "",
-        [sweepTag]: sweep = "",
-      } = tags;
+      const avoid = tags[avoidTag] ?? "";
+      const selection = tags[selectorTag] ?? "";
+      const sweep = tags[sweepTag] ?? "";
       const isUsed = (type: string): boolean => amountOf(resources, type) > 0;
       const types = deviceTypes.filter(isUsed);
       const shared = sharedTypes.filter(isUsed);

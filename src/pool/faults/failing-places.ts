@@ -63,10 +63,8 @@ export class FailingPlaces {
   recordStart(attempt: Attempt): void {
     const { each } = taskGroupOf(attempt.spec, indexOf(attempt.key));
     for (const resource of partTypesOf(each)) {
-      const name = deviceName(attempt.machine, {
-        resource,
-        index: attempt.devices[resource]?.[0] ?? 0,
-      });
+      const index = attempt.devices[resource]?.[0] ?? 0;
+      const name = deviceName(attempt.machine, { resource, index });
       const running = this.sharers
         .get(name)
         ?.filter((it) => it.endedAt === undefined && !it.isLost);
@@ -87,7 +85,7 @@ export class FailingPlaces {
   recordFailure(attempt: Attempt, error: string): Hardware[] {
     const { machine, spec } = attempt;
     const own = new Map(this.failuresOf(attempt));
-    this.byMember.set(spec, (this.byMember.get(spec) ?? new Map()).set(memberOf(attempt), own));
+    this.byMember.getOrInsert(spec, new Map()).set(memberOf(attempt), own);
     return [...hardwareOf(attempt)].flatMap(([name, device]) => {
       if ([...own.keys()].some((it) => it.name === name && it.isCleared)) return [];
       const fresh: Hardware = { name, machine, device, failures: [], error, pauses: 0 };

@@ -49,7 +49,8 @@ const proofMs = 10 * 60_000;
 
 /** Keeps jobs off the devices and machines on which they keep failing. */
 export class Quarantine {
-  private readonly failing = new FailingPlaces();
+  /** The evidence. A job's controller records each start in it. */
+  readonly failing = new FailingPlaces();
   private readonly sweeps = new Set<BarredSweep>();
   private readonly failedTrials = new WeakSet<Attempt>();
   /** By machine, the numbers of the last two jobs that have failed since anything worked on it. */
@@ -88,10 +89,6 @@ export class Quarantine {
   tagOf(spec: JobSpec, key: string): string | undefined {
     if (this.barring(spec).length === 0) return undefined;
     return sweepTagOf(sweepOf(spec), this.failing.failuresOf({ spec, key }).size > 0);
-  }
-
-  recordStart(attempt: Attempt): void {
-    this.failing.recordStart(attempt);
   }
 
   /**

@@ -28,7 +28,7 @@ import { defaultTerminationGraceMs } from "../../core/model/application/terminat
 import { partTypesOf } from "../machines/device-parts.js";
 import { selectorTag } from "../machines/selector.js";
 import type { JobSpec } from "./job-spec.js";
-import { combineAmounts, taskGroupOf, taskGroupsOf } from "./task-groups.js";
+import { taskGroupOf, taskGroupsOf, totalOf } from "./task-groups.js";
 
 const preemptible: PreemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
 /** The member may be preempted, but not just to move it to another machine. */
@@ -104,7 +104,7 @@ export function addApplication(spec: JobSpec, remaining?: readonly string[]): Ad
     ...request,
     // The gang's total size. Despite the field's name, it reserves nothing here, and only lets the
     // scheduler reject a gang above the maximum of its queue.
-    placeholderAsk: combineAmounts(left, (total, amount, members) => total + amount * members),
+    placeholderAsk: totalOf({ ...spec, taskGroups: left }),
     gang: {
       taskGroups: left.map((group) => ({
         name: group.name,
@@ -164,18 +164,12 @@ export function ask(
   };
 }
 
-function preemptionPolicyOf({
-  evictable,
-  movable,
-  gang,
-  restart,
-  members,
-}: JobSpec): PreemptionPolicy {
-  if (!evictable) return neverPreempted;
+function preemptionPolicyOf(spec: JobSpec): PreemptionPolicy {
+  if (!spec.evictable) return neverPreempted;
   // These members are no gang, but restart together. The scheduler would move one of them alone,
   // and the rest would restart without a place.
-  const restartsOthers = !gang && restart === "all" && members > 1;
-  return movable && !restartsOthers ? preemptible : immovable;
+  const restartsOthers = !spec.gang && spec.restart === "all" && spec.members > 1;
+  return spec.movable && !restartsOthers ? preemptible : immovable;
 }
 
 /**

@@ -107,7 +107,7 @@ export function decodeJobSize(
  * @param combine  gets the result so far (at first 0), a group's amount per member, and its number
  *   of members
  */
-export function combineAmounts(
+function combineAmounts(
   groups: readonly TaskGroupSpec[],
   combine: (result: number, amount: number, members: number) => number,
 ): Resources {
