@@ -5,18 +5,11 @@ import type { QueuesFile } from "../protocol/config/queues-file.js";
 import { type OptionNames, Warnings, warnOnConsole } from "../protocol/warnings.js";
 import { daemonClock } from "./clock.js";
 import { decodeQueues } from "./queues.js";
-import { Scheduler, type SchedulerOptions } from "./scheduler.js";
+import { Scheduler, type SchedulerOptions, schedulerOptionNames } from "./scheduler.js";
 import { checkStoreOption } from "./store.js";
 
 const settingNames = { choices: true, timing: true, caps: true, evictions: true } as const;
-const hostOptionNames = {
-  clock: true,
-  callbacks: true,
-  store: true,
-  snapshotEvery: true,
-  complain: true,
-  warn: true,
-} as const;
+const { reloadConfig: _, ...hostOptionNames } = schedulerOptionNames;
 
 /** The options of `createScheduler`. */
 export interface CreateSchedulerOptions

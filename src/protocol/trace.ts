@@ -89,7 +89,7 @@ export function encodeLine(line: TraceLine): string {
 export function decodeTrace(text: string): DecodedTrace {
   const [first, ...rest] = numberedLines(text);
   if (first === undefined) return { ok: false, issues: [headerless] };
-  const header = decodeHeader(first.json);
+  const header = decodeJson(first.json, (value) => validate(traceHeader, value));
   if ("issues" in header) return { ok: false, issues: withLineNumber(header.issues, first.line) };
 
   const issues: TraceIssue[] = [];
@@ -125,10 +125,6 @@ const effectsLine = strict({ at: int53, effects: z.array(z.unknown()).readonly()
  * The outline of a line of requests. It lets other fields pass, because `decodeInput` checks them.
  */
 const inputLine = z.looseObject({ at: int53, requests: z.array(z.unknown()) });
-
-function decodeHeader(json: string): Outcome<TraceHeader> {
-  return decodeJson(json, (value) => validate(traceHeader, value));
-}
 
 /** @param previousAt  the time of the last valid line, before which this one must not lie */
 function decodeLine(json: string, previousAt: Millis): Outcome<TraceLine> {

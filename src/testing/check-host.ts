@@ -1,5 +1,6 @@
 import { argumentError } from "../core/base/fail.js";
 import type { Store } from "../host/store.js";
+import { memoize } from "../protocol/config/memoize.js";
 import { Warnings } from "../protocol/warnings.js";
 import { HostRun, type OpenHost } from "./check-host/host-run.js";
 import { MemoryStore } from "./memory-store.js";
@@ -25,7 +26,7 @@ export interface HostCheck {
  * @returns the findings of the first run that had any; empty if the shim passed
  */
 export async function checkHost(open: OpenHost, check: HostCheck = {}): Promise<readonly string[]> {
-  const { lives = 10, openStore = memoryStores(), checks = "all" } = check;
+  const { lives = 10, openStore = memoize(() => new MemoryStore()), checks = "all" } = check;
   const warnings = new Warnings();
   warnings.checkOptions("checkHost", check, { lives: true, openStore: true, checks: true });
   if (!(lives >= 1)) warnings.report(`checkHost: with lives: ${lives}, nothing is checked`);
@@ -39,11 +40,4 @@ export async function checkHost(open: OpenHost, check: HostCheck = {}): Promise<
     if (life.findings.size > 0) return [...life.findings];
   }
   return [];
-}
-
-function memoryStores(): (life: number) => Store {
-  const stores = new Map<number, Store>();
-  return (life) => {
-    return stores.getOrInsertComputed(life, () => new MemoryStore());
-  };
 }
