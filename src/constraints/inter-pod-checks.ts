@@ -21,12 +21,9 @@ export type Check = (node: NodeInfo) => string | undefined;
 export function countsAnyPod({ apart, spread }: PodRules, topology: TopologyCounts): boolean {
   // A cheap test comes first, because the exact one creates a counter in a cache of limited size,
   // where thousands of waiting gangs would displace those in use.
-  const mayMatch = ({ pods }: AffinityTerm | Spread) =>
-    topology.pods.nodesWith(pods.label).size > 0;
-  return (
-    apart.some((rule) => mayMatch(rule) && countsOf(rule, topology).size > 0) ||
-    spread.some((rule) => mayMatch(rule) && spreadCountsOf(rule, topology).size > 0)
-  );
+  const hasMatch = (rule: AffinityTerm | Spread): boolean =>
+    topology.pods.nodesWith(rule.pods.label).size > 0 && countsOf(rule, topology).size > 0;
+  return apart.some(hasMatch) || spread.some(hasMatch);
 }
 
 /**
@@ -118,7 +115,7 @@ function checkAffinity(pod: Pod, terms: readonly AffinityTerm[], topology: Topol
 /** Refuses the domains in which the pod would exceed the emptiest by more than `maxSkew`. */
 function checkSpread(pod: Pod, rule: Spread, topology: TopologyCounts): Check {
   const { topologyKey, pods, maxSkew, minDomains } = rule;
-  const domainCounts = spreadCountsOf(rule, topology);
+  const domainCounts = countsOf(rule, topology);
   // The counter knows only the domains that have matching pods, so its `fewest` is right only if
   // those are all domains. Otherwise the minimum is 0.
   const isEverywhere = domainCounts.size >= Math.max(minDomains, topology.countDomains(rule));
@@ -132,18 +129,10 @@ function checkSpread(pod: Pod, rule: Spread, topology: TopologyCounts): Check {
   };
 }
 
-function countsOf(rule: AffinityTerm, topology: TopologyCounts): DomainCounts {
-  const { topologyKey, pods } = rule;
-  return topology.domainCounts({
-    text: rule.text,
-    valueAt: ({ labels }) => labelOf(labels, topologyKey),
-    counts: pods.matches,
-    findNodes: () => topology.pods.nodesWith(pods.label),
-  });
-}
-
-function spreadCountsOf(rule: Spread, topology: TopologyCounts): DomainCounts {
-  const { topologyKey, pods, isCounted, text } = rule;
+/** Counts a rule's pods by domain. A spread rule may leave out some nodes. */
+function countsOf(rule: AffinityTerm | Spread, topology: TopologyCounts): DomainCounts {
+  const { topologyKey, pods, text } = rule;
+  const isCounted = "isCounted" in rule ? rule.isCounted : () => true;
   return topology.domainCounts({
     text,
     valueAt: (node) => (isCounted(node) ? labelOf(node.labels, topologyKey) : undefined),
