@@ -6,8 +6,8 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Job, MemberPlan } from "../workload.js";
 import type { JobHistory } from "./job-history.js";
-import type { Pod, Pods } from "./pods.js";
-import type { World } from "./world.js";
+import type { JobRun } from "./job-run.js";
+import type { Pod } from "./pods.js";
 
 /** A workload with up to this many completions has no batches. A larger one has about this many. */
 const maxBatches = 20_000;
@@ -37,17 +37,6 @@ export class Batches {
   }
 }
 
-/** What `Completions` needs from the `JobRun` of its group. */
-interface Controller {
-  readonly context: { readonly world: World; readonly batches: Batches };
-  readonly history: JobHistory<Job>;
-  readonly pods: Pods;
-  readonly isHeld: boolean;
-  readonly isSettled: boolean;
-  askFor(pod: Pod): void;
-  finishPods(pods: readonly Pod[]): void;
-}
-
 /** The completions of one group, in one attempt. */
 export class Completions {
   /** The run time of each completion. */
@@ -69,7 +58,7 @@ export class Completions {
    * Gives a starting pod its batch, and returns the batch's run time. It takes at most an equal
    * share of the completions that are left.
    */
-  begin(pod: Pod, run: Controller): Millis {
+  begin(pod: Pod, run: JobRun): Millis {
     const { world, batches } = run.context;
     this.startDeadline(pod.group, run);
     const size = batches.sizeFor(run.history, this.eachMs, world.now);
@@ -79,7 +68,7 @@ export class Completions {
   }
 
   /** Takes back the completions that a running pod has not begun, and schedules its earlier end. */
-  shorten(pod: Pod, run: Controller): void {
+  shorten(pod: Pod, run: JobRun): void {
     const { world } = run.context;
     const progressMs = run.pods.progressOf(pod);
     const begun = Math.max(1, Math.ceil(progressMs / this.eachMs));
@@ -94,7 +83,7 @@ export class Completions {
    * Creates the pod for the next completion, after `pod` has succeeded. Returns whether a completion
    * was left. The new pod starts without a checkpoint.
    */
-  askForNext(pod: Pod, run: Controller): boolean {
+  askForNext(pod: Pod, run: JobRun): boolean {
     if (this.left === 0) return false;
     this.left -= 1;
     const next = run.pods.addAgain(pod);
@@ -114,7 +103,7 @@ export class Completions {
   }
 
   /** Starts the group's deadline unless it runs. Its expiry ends all pods of the group for good. */
-  private startDeadline(group: MemberPlan, run: Controller): void {
+  private startDeadline(group: MemberPlan, run: JobRun): void {
     if (group.deadlineMs === undefined || this.deadlineAt !== null) return;
     const { world } = run.context;
     this.deadlineAt = world.now + group.deadlineMs;

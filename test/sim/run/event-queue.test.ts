@@ -4,7 +4,7 @@ import { EventQueue } from "../../../src/sim/run/event-queue.js";
 
 function drain<Event>(queue: EventQueue<Event>): Event[] {
   const events: Event[] = [];
-  while (queue.size > 0) events.push(queue.pop());
+  while (queue.nextAt !== null) events.push(queue.pop());
   return events;
 }
 
