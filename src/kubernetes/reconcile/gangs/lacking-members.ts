@@ -17,7 +17,7 @@ import type { Application } from "../../cache/entries.js";
 import { isSchedulable, isStranded } from "../../cache/pod-state.js";
 import { guessWorker } from "../../filters/expected-pods.js";
 import { type Gang, maxMembers } from "../../objects/declarations/gang.js";
-import { operatorKeys } from "../../objects/declarations/operators.js";
+import { isInJobSet, operatorKeys } from "../../objects/declarations/operators.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
 import { findMinimum, type GroupNode, podsWithin } from "../trees/group-node.js";
 import { findTree, type GroupTree } from "../trees/group-tree.js";
@@ -235,7 +235,6 @@ function assignToJobs(
     const lacking = ((like && sizeOfJob(like)) ?? 0) - (coveredByJob.get(key)?.length ?? 0);
     return times(Math.min(lacking, gaps.length), like);
   });
-  const isInJobSet = ({ labels }: PodFacts): boolean => operatorKeys.jobSet in labels;
   // Outside a JobSet, a gap without a Job of known size stays as it is: its controller may fill it.
   const withoutJob = gaps.filter((pod) => !isInJobSet(pod) && sizeOfJob(pod) === undefined);
   // What a JobSet still lacks beyond `retried` must be in a Job that has no pods at present. All
