@@ -2,6 +2,7 @@ import type { Check, Checker } from "./checker.js";
 import { type Demand, gracePeriodMs, keysOf, type Pod, sumOf } from "./cluster.js";
 import { possibleHolders } from "./entitlement.js";
 import { fits, mayFit } from "./fit.js";
+import { windowsAgainst } from "./open-times.js";
 
 /** Promise 7: a job that waits for a held place does not block the ask that has outgrown it. */
 export function largerMembers(checker: Checker): Check {
@@ -14,7 +15,12 @@ export function largerMembers(checker: Checker): Check {
     const isLarger = places.length > 0 && sumOf(asks, "gpu") > sumOf(places, "gpu");
     // The workers of drivers have checks of their own.
     if (!isLarger || places.length < asks.length || job.workersAsked) return;
-    const nodes = cluster.nodes.filter((node) => places.some((pod) => pod.node === node));
+    // A place on a closed node holds only quota.
+    const nodes = cluster.nodes.filter(
+      (node) =>
+        places.some((pod) => pod.node === node) &&
+        windowsAgainst(job, node, cluster.now).length === 0,
+    );
     const mayStartSooner = (other: Demand) =>
       other.job !== job && mayFit(other, cluster.nodes, places);
     if (cluster.hasReleases || possibleHolders(cluster, demand).some(mayStartSooner))
