@@ -1,4 +1,4 @@
-# docker build -f docs/kubernetes/Dockerfile -t ganger:0.16.0 .
+# docker build -f docs/kubernetes/Dockerfile -t ganger:0.17.0 .
 FROM node:26-alpine AS build
 WORKDIR /source
 COPY package.json package-lock.json ./
