@@ -45,6 +45,19 @@ describe("K-10 to K-13 starts", () => {
     expect(startsOf(cluster)).toEqual([start]);
   });
 
+  test("a member that has outgrown its placeholder starts there until the window begins", () => {
+    const cluster = closing(1);
+    cluster.together(() => {
+      cluster.gang("gang", "a", [[1, 6]], { placeholders: true, ...lasting(4 * hour) });
+      // Its member asks only below.
+      cluster.jobs.get("gang").held = Number.NEGATIVE_INFINITY;
+    });
+    cluster.wait(minute);
+    cluster.send([cluster.ask(cluster.jobs.get("gang"), { size: { gpu: 8 }, group: "g0" })]);
+    cluster.wait(day);
+    expect(cluster.jobs.get("gang").startedAt).toBeLessThan(2 * minute);
+  });
+
   test("a holder that cannot end in time reserves for after the window", () => {
     const cluster = closing(2);
     cluster.tasks("first", "a", 1, 8, lasting(3 * hour));
