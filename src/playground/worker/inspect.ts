@@ -4,17 +4,13 @@
 
 import { must } from "../../core/base/fail.js";
 import { ascending } from "../../core/base/order.js";
-import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Request } from "../../core/contract/input.js";
 import { flavorNamesOf, flavorOfNode, flavorType } from "../../core/model/partition/flavor.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { Queue } from "../../core/model/queue/queue.js";
 import { amountOf } from "../../core/model/resources/resources.js";
-import type { SchedulerState } from "../../core/model/state.js";
 import { chargedPartition } from "../../query/charged-partition.js";
 import { explain } from "../../query/explain.js";
-import { renderForecast } from "../../query/forecast/render-forecast.js";
-import { forecastStarts } from "../../query/forecast-starts.js";
 import { renderChange, renderExplanation } from "../../query/render-explanation.js";
 import { renderInstant, renderQuantity } from "../../report/browser/format.js";
 import type { PageHead } from "../../report/page/page-data.js";
@@ -26,11 +22,10 @@ import { ownMax } from "../../watch/records/queue.js";
 import { listWaitingJobs } from "../../watch/status/waiting-jobs.js";
 import type { Excerpt, Inspection, Message, NodeView } from "../messages.js";
 import { applyRemedy } from "./apply-remedy.js";
+import { describeStart } from "./describe-start.js";
 import type { RecordedRun, Step } from "./record-run.js";
 
 const maxItems = 200;
-/** The real time that a start forecast may take. It is short, because the page waits for it. */
-const maxForecastMs = 300;
 
 /** Describes the cluster after a step, and explains the selected job. */
 export function inspect(run: RecordedRun, step: number, job: string | undefined): Inspection {
@@ -75,28 +70,6 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
       return { label, input: applyRemedy(run, changes, state.now) };
     }),
   };
-}
-
-/**
- * Says when a waiting job will likely start, as the scheduler would forecast it at this step. The
- * later steps of the run are not used. Undefined if there is no forecast for the job.
- */
-function describeStart(
-  state: SchedulerState,
-  host: HostCallbacks,
-  applicationID: string,
-): string | undefined {
-  const deadline = performance.now() + maxForecastMs;
-  const job = { applicationID };
-  const shouldStop = (): boolean => performance.now() > deadline;
-  const start = forecastStarts(state, { questions: [job], shouldStop }, host)(job);
-  if (start?.likelyAt === null && start.reason === "not-reached")
-    return "No start forecast: the job is too far back to compute one here.";
-  const assumed =
-    "This assumes that jobs run as long as earlier ones or their limits suggest, and that no jobs or nodes are added.";
-  return (
-    start && `${renderForecast(start, state.now)}${start.likelyAt === null ? "" : ` ${assumed}`}`
-  );
 }
 
 function hasTimedOut(run: RecordedRun, step: number, job: string): boolean {
