@@ -5,6 +5,8 @@ import { forecastStarts } from "../../query/forecast-starts.js";
 
 /** The real time that a start forecast may take. It is short, because the page waits for it. */
 const maxForecastMs = 300;
+/** The steps that it may take in any case, so that a slow device still forecasts a small run. */
+const minForecastSteps = 100;
 
 /**
  * Says when a waiting job will likely start, as the scheduler would forecast it at this step. The
@@ -17,7 +19,8 @@ export function describeStart(
 ): string | undefined {
   const deadline = performance.now() + maxForecastMs;
   const job = { applicationID };
-  const shouldStop = (): boolean => performance.now() > deadline;
+  let steps = 0;
+  const shouldStop = (): boolean => ++steps > minForecastSteps && performance.now() > deadline;
   const start = forecastStarts(state, { questions: [job], shouldStop }, host)(job);
   if (start?.likelyAt === null && start.reason === "not-reached")
     return "No start forecast: the job is too far back to compute one here.";
