@@ -18,7 +18,8 @@ async function serveFolderOf(release: string, flags = "", variables = {}) {
   const cwd = join(folder.path, release);
   unpackRelease(release, cwd);
   const command = poolCommand(cwd, variables);
-  const serve = command.start(`serve --name desk --cpus 2 --gpus 0 ${flags}`.trim());
+  const gpus = flags.includes("--gpus") ? "" : " --gpus 0";
+  const serve = command.start(`serve --name desk --cpus 2${gpus} ${flags}`.trim());
   await expect.poll(() => serve.output).toContain("takes jobs");
   return command;
 }
@@ -142,4 +143,20 @@ test("the folder of release 7b95612 remembers which failure was shown", async ()
   await run("resume desk");
   await run("wait shown");
   expect(await exit(2, "wait unseen")).toContain("ambiguous");
+});
+
+test("the folder of release 625d698 keeps parts of a GPU, and a job's launcher", async () => {
+  const { run } = await serveFolderOf("625d698", "--gpus 1 --ignore-gpu-use --keep-logs 3650d");
+  const { jobs } = JSON.parse(readFixture("625d698", "local.json"));
+  const listJobs = async () => JSON.parse(await run("jobs --json"));
+  expect(await listJobs()).toMatchObject(jobs.map(({ why, at, forecast, ...kept }) => kept));
+  await run("resume desk");
+  for (const { id } of jobs) await run("wait", id);
+  const [quarter, left, right, led] = await listJobs();
+  expect(await run("logs", quarter.id)).toContain("quarter on GPU 0\n");
+  expect([quarter, left, right].flatMap(({ attempts }) => attempts)).toMatchObject(
+    [0.25, 0.5, 0.5].map((gpu) => ({ devices: { gpu: [0] }, parts: { gpu } })),
+  );
+  expect(right.startedAt).toBeLessThan(left.endedAt);
+  expect(led.members).toMatchObject([{ state: "succeeded" }, { state: "stopped" }]);
 });
