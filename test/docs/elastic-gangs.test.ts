@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import ts from "typescript";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { readArguments } from "../../src/cli/arguments.js";
 import { createScheduler, jobRequests, machineRequest } from "../../src/host/index.js";
@@ -13,7 +13,7 @@ import { each, open, queuesOf } from "../pool/machines.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { blockIn, readPage, sectionNamed, tableIn } from "../support/markdown.js";
-import { runExample } from "../support/run-example.js";
+import { runOnFakeTimers } from "../support/run-example.js";
 import { slow } from "../support/tiers.js";
 
 const page = readPage("guides/elastic-gangs.md");
@@ -88,16 +88,8 @@ test("the PyTorchJob runs on 24 GPUs", () => {
 const programs = ["In the job pool", "In your own shim"];
 
 test.each(programs)("the program of %s prints what the page shows", async (title) => {
-  vi.useFakeTimers();
-  onTestFinished(() => void vi.useRealTimers());
   const section = sectionNamed(page, title);
-  // Fake timers do not reach `node:timers/promises`.
-  const code = blockIn(section, "ts").replace(
-    /^import .* "node:timers\/promises";/,
-    "const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));",
-  );
-  const lines = runExample(code);
-  await vi.advanceTimersByTimeAsync(60_000);
+  const lines = await runOnFakeTimers(blockIn(section, "ts"));
   expect(lines).toEqual(blockIn(section, "text").trimEnd().split("\n"));
 });
 

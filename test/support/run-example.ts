@@ -5,6 +5,7 @@ import * as util from "node:util";
 import * as fastCheck from "fast-check";
 import * as immer from "immer";
 import ts from "typescript";
+import { onTestFinished, vi } from "vitest";
 import * as constraints from "../../src/constraints/index.js";
 import * as host from "../../src/host/index.js";
 import * as ganger from "../../src/index.js";
@@ -52,5 +53,18 @@ export function runExample(text: string, exports: object = {}): string[] {
   // The errors of an example without a top-level `await` are thrown at once.
   const Program = /^(?!\s).*\bawait /m.test(text) ? AsyncFunction : Function;
   new Program("require", "exports", "console", outputText)(find, exports, console);
+  return lines;
+}
+
+export const sleepImport = 'import { setTimeout as sleep } from "node:timers/promises";';
+
+/** Runs an example that sleeps. On real timers, its output would depend on the machine's load. */
+export async function runOnFakeTimers(text: string): Promise<string[]> {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  // Fake timers do not reach `node:timers/promises`.
+  const sleep = "const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));";
+  const lines = runExample(text.replace(sleepImport, sleep));
+  await vi.advanceTimersByTimeAsync(60_000);
   return lines;
 }
