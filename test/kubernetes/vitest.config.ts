@@ -4,6 +4,7 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: ["test/kubernetes/live/**/*.test.ts"],
+    setupFiles: ["test/kubernetes/bed/keep-logs.ts"],
     tags: [
       { name: "operators", description: "Needs KubeRay, JobSet, LeaderWorkerSet or MPI operator." },
       { name: "native", description: "Needs the feature gates of native PodGroups." },

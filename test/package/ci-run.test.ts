@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { appendFileSync, cpSync, mkdtempSync, readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { Folder } from "../support/folder.js";
 
@@ -18,7 +18,17 @@ function run(commands: Record<string, string>, ...args: string[]) {
     env: { ...process.env, GITHUB_ACTIONS: "" },
   });
   const started = stdout.match(/(?<=^== )\S+(?= starts)/gm) ?? [];
-  return { status, stdout, names, started, last: stdout.trimEnd().split("\n").at(-1) };
+  const checkout = dirname(ci);
+  const end = stdout.slice(stdout.search(/^total /m));
+  return {
+    status,
+    stdout,
+    checkout,
+    end,
+    names,
+    started,
+    last: stdout.trimEnd().split("\n").at(-1),
+  };
 }
 
 test("--full runs every step, and the default leaves out those with add-ons and the chart", () => {
@@ -61,6 +71,41 @@ test.each([
   ["lacks a program", "lacks Go", 1, "2 passed, 1 failed"],
 ])("after the installation and the build, a named background step %s", (_, long, status, last) => {
   expect(run({ long }, "long")).toMatchObject({ status, last });
+});
+
+/** A shell command that prints these lines. */
+const print = (...lines: string[]) =>
+  `printf '%s\\n' ${lines.map((each) => `'${each}'`).join(" ")}`;
+
+test("the run ends with every failed test, its error and the logs of its cluster, which stay", () => {
+  const failures = Array.from({ length: 8 }, (_, i) => [
+    ` FAIL  test/kubernetes/live/routing.test.ts > pod ${i} is routed`,
+    `AssertionError: expected ${i} to be 9`,
+  ]);
+  const rejection = ["⎯⎯⎯⎯ Unhandled Rejection ⎯⎯⎯⎯", "Error: socket hang up"];
+  const output = [...failures, rejection].flatMap((lines) => [...lines, " ❯ a frame", ""]);
+  const kubernetes = `mkdir -p "$CLUSTER_LOGS/routing"; ${print(...output)}; false`;
+  const { end, checkout } = run({ kubernetes, seeds: "echo seed 7 fails; false" });
+  expect(end).toContain(
+    [
+      "Step kubernetes did not pass. Its whole output is in .cache/ci/kubernetes.log",
+      ...failures.flat(),
+      ...rejection,
+      "Logs of the scheduler and its cluster: .cache/ci/kubernetes/routing/",
+    ].join("\n"),
+  );
+  expect(end).toContain(".cache/ci/seeds.log\nseed 7 fails\n");
+  expect(readFileSync(join(checkout, ".cache/ci/kubernetes.log"), "utf8")).toContain("a frame");
+});
+
+test("the run lists the slowest files of all steps", () => {
+  const { stdout } = run({
+    test: print(" ✓ test/a.test.ts (2 tests) 9506ms", " ✓ test/b.test.ts (2 tests) 12ms"),
+    machines: print(" ✓ |alone| test/c.test.ts (3 tests | 1 skipped) 61000ms"),
+  });
+  expect(stdout).toMatch(
+    /^Slowest files:\n +61 s +machines +test.c.*\n +9 s +test +test.a.*\ninstall/m,
+  );
 });
 
 test("only the default tier skips a step whose program is missing, and says so", () => {

@@ -4,6 +4,7 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: ["test/kubernetes/autoscaling/*.test.ts"],
+    setupFiles: ["test/kubernetes/bed/keep-logs.ts"],
     maxWorkers: 2,
     maxConcurrency: 10,
     testTimeout: 900_000,

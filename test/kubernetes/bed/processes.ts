@@ -13,14 +13,15 @@ export interface Processes {
   start(name: string, program: string, args: readonly string[]): ChildProcess;
   /** Freezes the program that was started under a name for the duration of `work`. */
   whilePaused(name: string, work: () => Promise<void>): Promise<void>;
-  /** Ends all that still run and removes the folder. */
+  /** Ends all that still run and removes the folder. `GANGER_BED_LOGS` keeps its logs. */
   stop(): Promise<void>;
 }
 
 /** Makes a folder, and a guard that ends what is started even where we are killed. */
 export async function openProcesses(): Promise<Processes> {
   const folder = await mkdtemp(join(tmpdir(), "ganger-bed-"));
-  const guard = spawn("sh", [join(import.meta.dirname, "guard.sh"), folder], {
+  const keptLogs = process.env["GANGER_BED_LOGS"] ?? "";
+  const guard = spawn("sh", [join(import.meta.dirname, "guard.sh"), folder, keptLogs], {
     stdio: ["pipe", "ignore", "inherit"],
     detached: true,
   });

@@ -4,6 +4,7 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: ["test/kubernetes/operations/*.test.ts"],
+    setupFiles: ["test/kubernetes/bed/keep-logs.ts"],
     fileParallelism: false,
     testTimeout: 300_000,
     // The first start of a test cluster builds its programs.
