@@ -1,5 +1,6 @@
 import type { NodeRequest } from "../../core/contract/input.js";
 import { tags } from "../../protocol/input/applications.js";
+import type { Fields } from "../../protocol/input/records.js";
 import { anyID, givenID } from "../../protocol/input/scalars.js";
 import { nodeActions, nodePartition } from "../enums.js";
 import { listOf, message, oneOf, resource } from "../message.js";
@@ -11,7 +12,9 @@ const nodeInfo = message({
   action: oneOf(nodeActions),
   attributes: tags.optional(),
   schedulableResource: resource.optional(),
-});
+} satisfies Fields<
+  Omit<NodeRequest, "kind" | "partitionName" | "windows" | "existingAllocations">
+>);
 
 /** Reads a NodeRequest. Nodes without a known action are skipped. */
 export const nodeRequest = message({

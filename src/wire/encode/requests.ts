@@ -51,7 +51,7 @@ export function encodeMember(request: AllocationAsk | PlacedAllocation): Allocat
     preemptionPolicy,
     terminationGracePeriodMs,
     allocationTags: tags,
-  });
+  } satisfies Record<keyof Omit<Allocation, "nodeID" | "stopsAt" | "placedAt">, unknown>);
 }
 
 /** Writes a node action. */
@@ -63,5 +63,5 @@ export function encodeNode(request: NodeRequest): NodeInfo {
     action: action === "DECOMMISSION" ? "DECOMISSION" : action,
     attributes: partitionName === undefined ? attributes : placed,
     schedulableResource: total === undefined ? undefined : encodeResource(total),
-  });
+  } satisfies Record<keyof NodeInfo, unknown>);
 }

@@ -7,6 +7,9 @@ export type Encodable = Exclude<
   { kind: "configure" | "releaseAsk" | "updateGang" | "updateApplication" }
 >;
 
+/** The fields of an ask that the wire lacks, and that must have their default. */
+export type UnsupportedAskField = "flavors" | "maxAllocations" | "executionTimeoutMilliSeconds";
+
 /** A field or value that the wire cannot express. */
 export interface Unsupported {
   readonly field: string;
