@@ -22,6 +22,7 @@ export default defineConfig({
     // CI runs these tests at a low priority, hence the longer timeout.
     tags: [
       { name: "slow", description: "Left out of npm test.", timeout: 600_000 },
+      { name: "costly", description: "Left out of .ci/run without --full.", timeout: 600_000 },
       { name: "sampled", description: "npm test tries only a few inputs.", timeout: 600_000 },
     ],
     // No test leaves anything behind, and to load the modules anew for each file takes half the

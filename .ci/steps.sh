@@ -64,11 +64,16 @@ step_start() { npm start; }
 
 step_test() { npm test; }
 
-step_long() {
-  local fewer=yes
-  [ -z "$full" ] || fewer=""
-  ALL_FAULTS=$full FEWER_CASES=$fewer nice -n 10 npm run test:long
+# Runs a command that ends in Vitest. Without --full, it leaves out the costly tests, and some cases.
+run_tier() {
+  if [ -n "$full" ]; then
+    ALL_FAULTS=yes "$@"
+  else
+    FEWER_CASES=yes "$@" --tagsFilter "not costly"
+  fi
 }
+
+step_long() { run_tier nice -n 10 npm run test:long --; }
 
 step_seeds() {
   local plan=ci
@@ -76,11 +81,11 @@ step_seeds() {
   nice -n 10 npm run test:simulation -- --plan "$plan"
 }
 
-step_package() { ALL_FAULTS=$full npm run test:package; }
+step_package() { run_tier npm run test:package --; }
 
 step_newest() { within 1200 bash .ci/newest.sh "$work/newest"; }
 
-step_browser() { need_chromium && npm run test:browser; }
+step_browser() { need_chromium && run_tier npm run test:browser --; }
 
 need_postgres() { compgen -G "/usr/lib/postgresql/*/bin/initdb" > /dev/null || need initdb postgresql; }
 
@@ -88,11 +93,15 @@ need_postgres() { compgen -G "/usr/lib/postgresql/*/bin/initdb" > /dev/null || n
 step_machines() {
   need_postgres
   need redis-server
+  if [ -z "$full" ]; then
+    npm run test:machines -- machines/{bullmq,command,endpoint,failures,postgres-store,stopping,tls}.test
+    return
+  fi
   need make
   need jq
   need tmux
   has pgbouncer || has /usr/sbin/pgbouncer || from_apt pgbouncer || lacks PgBouncer
-  ALL_PAIRS=$full npm run test:machines
+  ALL_PAIRS=yes npm run test:machines
 }
 
 step_pytorch() {
@@ -110,14 +119,26 @@ step_snakemake() {
   WITH_SNAKEMAKE=1 npm run test:machines -- snakemake
 }
 
-step_cluster() { build_programs; }
+# Without --full, only KWOK is compiled, unless conda-forge's programs cannot be installed.
+step_cluster() {
+  [ -n "$full" ] || from_conda cluster kubernetes-server=1.34 kubernetes-client=1.34 etcd
+  GANGER_BED_BIN=$work/cluster/bin build_programs
+}
+
+# What differs most between versions of Kubernetes.
+basic_live_tests=(live/{trial,user-info,preempted-jobs,queue-handover}.test)
 
 # Two files at a time, each on its own cluster, because they spend much of their time waiting.
-step_kubernetes() { need_cluster && npm run test:kubernetes -- --tagsFilter '!operators' --maxWorkers 2; }
+step_kubernetes() {
+  local subset=()
+  [ -n "$full" ] || subset=(--tagsFilter '!native' "${basic_live_tests[@]}" live/scheduling.test)
+  export GANGER_BED_BIN=$work/cluster/bin
+  need_cluster && npm run test:kubernetes -- --tagsFilter '!operators' --maxWorkers 2 "${subset[@]}"
+}
 
 step_oldest() {
   from_conda oldest kubernetes-server=1.33 || lacks "Kubernetes 1.33"
-  need_cluster && GANGER_BED_BIN="$work/oldest/bin" npm run test:kubernetes -- trial user-info preempted-jobs queue-handover
+  need_cluster && GANGER_BED_BIN="$work/oldest/bin" npm run test:kubernetes -- "${basic_live_tests[@]}"
 }
 
 step_add_ons() { build_programs --add-ons; }

@@ -4,6 +4,7 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: ["test/browser/**/*.test.ts"],
+    tags: [{ name: "costly", description: "Left out of .ci/run without --full." }],
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },

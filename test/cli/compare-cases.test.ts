@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
-import { slow } from "../support/tiers.js";
+import { costly, slow } from "../support/tiers.js";
 
 const folder = new Folder();
 const hour = 3_600_000;
@@ -35,7 +35,7 @@ test("a quota that helps one team and hurts another has no winner", slow, async 
   expect(verdict).toContain("but longer for queue root.speech (0 s to 5.0 h)");
 });
 
-test("a certain gain of 8 % is reported", slow, async () => {
+test("a certain gain of 8 % is reported", costly, async () => {
   const backlog = log("0,36000,8,a\n".repeat(200), 12);
   const { winner, verdict } = await compare("as-is", "add-nodes=1", ...backlog);
   expect(winner).toBe("add-nodes=1");

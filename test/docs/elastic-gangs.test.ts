@@ -14,7 +14,7 @@ import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { blockIn, readPage, sectionNamed, tableIn } from "../support/markdown.js";
 import { runOnFakeTimers } from "../support/run-example.js";
-import { slow } from "../support/tiers.js";
+import { costly } from "../support/tiers.js";
 
 const page = readPage("guides/elastic-gangs.md");
 const folder = new Folder();
@@ -60,7 +60,7 @@ test("on a full cluster, a trainer that loses its node evicts eight rollouts", (
   expect(runAlone(4, {}, faults).attempts).toBe(2);
 });
 
-test("the comparison of guarantees gives the table", { ...slow, timeout: 600_000 }, async () => {
+test("the comparison of guarantees gives the table", { ...costly, timeout: 600_000 }, async () => {
   const section = sectionNamed(page, "Choosing a guarantee");
   folder.file("rl.yaml", scenario);
   for (const gpus of [8, 24, 48]) {
@@ -93,7 +93,7 @@ test.each(programs)("the program of %s prints what the page shows", async (title
   expect(lines).toEqual(blockIn(section, "text").trimEnd().split("\n"));
 });
 
-test("the programs type-check", slow, () => {
+test("the programs type-check", costly, () => {
   const root = join(import.meta.dirname, "../..");
   const files = programs.map((title, i) =>
     folder.file(`program-${i}.mts`, blockIn(sectionNamed(page, title), "ts")),

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { readPage } from "../support/markdown.js";
 import { filesOfPage } from "../support/page-files.js";
 import { runExample } from "../support/run-example.js";
-import { slow } from "../support/tiers.js";
+import { costly, slow } from "../support/tiers.js";
 
 const root = join(import.meta.dirname, "../..");
 const read = (path: string) => readFileSync(join(root, path), "utf8");
@@ -95,7 +95,7 @@ test("all examples type-check", slow, () => {
   expect(findTypeErrors(files, {})).toEqual([]);
 });
 
-test("the programs for Node type-check, with only the syntax that Node can erase", slow, () => {
+test("the programs for Node type-check, with only the syntax that Node can erase", costly, () => {
   const files = new Map<string, { title: string; code: string }>();
   for (const [i, page] of typeScriptPages.entries()) {
     const isOneProgram = wholePages.includes(page);

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { checkInvariants } from "../../src/index.js";
-import { slow } from "../support/tiers.js";
+import { fewerInCI, slow } from "../support/tiers.js";
 import { knownHarms, knownHarmsBesideBystander } from "./known-harms.js";
 import { onKubernetes } from "./kubernetes-host.js";
 import {
@@ -79,7 +79,8 @@ async function isBystanderOnTime(life: Life, now: number): Promise<boolean> {
 }
 
 describe.each(hosts)("%s", (hostName, host, supported, profile) => {
-  const rows = supported.flatMap((gang) => ["independent", "coupled"].map((kind) => [gang, kind]));
+  const all = supported.flatMap((gang) => ["independent", "coupled"].map((kind) => [gang, kind]));
+  const rows = fewerInCI(all, Infinity);
 
   test.each(rows)("a gang survives each single fault: %s, %s members", slow, async (gang, kind) => {
     const setup = { gang, profile, isCoupled: kind === "coupled" };

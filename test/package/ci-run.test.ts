@@ -36,17 +36,21 @@ test("--full runs every step, and the default leaves out those with add-ons and 
   expect([full.status, usual.status]).toEqual([0, 0]);
   expect(full.started.map((name) => name.replace("-", "_")).sort()).toEqual(full.names.sort());
   const leftOut = full.started.filter((name) => !usual.started.includes(name));
-  expect(leftOut).toEqual([
-    "oldest",
-    "add-ons",
-    "operators",
-    "autoscaling",
-    "operations",
-    "spark",
-    "pytorch",
-    "snakemake",
-  ]);
-  expect(usual.stdout).toContain(`\nLeft out, without --full: ${leftOut.join(" ")}\n`);
+  expect(leftOut.toSorted()).toEqual(
+    [
+      "newest",
+      "oldest",
+      "add-ons",
+      "operators",
+      "autoscaling",
+      "operations",
+      "spark",
+      "pytorch",
+      "snakemake",
+    ].sort(),
+  );
+  const [, named] = /^Left out, without --full: (.*)$/m.exec(usual.stdout);
+  expect(named.split(" ").sort()).toEqual(leftOut.sort());
   expect(full.stdout).not.toContain("Left out");
 });
 

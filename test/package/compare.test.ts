@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { V1Container, V1JobSpec, V1PodSpec } from "@kubernetes/client-node";
 import { load } from "js-yaml";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { costly } from "../support/tiers.js";
 import { type Installed, install } from "./install.js";
 
 const page = readFileSync(resolve("docs/guides/comparing.md"), "utf8");
@@ -41,7 +42,7 @@ interface Sweep {
   };
 }
 
-test("the indexed Job of the docs is one, and its command makes a sweep", () => {
+test("the indexed Job of the docs is one, and its command makes a sweep", costly, () => {
   const job = load(block("yaml", "kind: Job")) as Sweep;
   const pod = job.spec.template.spec;
   const [container] = pod.containers;

@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { Folder } from "../support/folder.js";
+import { costly } from "../support/tiers.js";
 
 const root = resolve(import.meta.dirname, "../..");
 const folder = new Folder();
@@ -12,7 +13,7 @@ function run(cwd: string, program: string, ...args: string[]): string {
   return execFileSync(program, args, { cwd, encoding: "utf8", stdio: "pipe" });
 }
 
-test("installed from a git URL into a path with a space, the command runs", () => {
+test("installed from a git URL into a path with a space, the command runs", costly, () => {
   const [repository, project] = [join(folder.path, "ganger"), join(folder.path, "my project")];
   for (const name of [
     ".ci",

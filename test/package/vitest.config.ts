@@ -4,6 +4,7 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: ["test/package/**/*.test.ts"],
+    tags: [{ name: "costly", description: "Left out of .ci/run without --full." }],
     // Each file installs or compiles, and CI gives the other core to another step.
     fileParallelism: false,
     testTimeout: 300_000,

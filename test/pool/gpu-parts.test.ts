@@ -4,7 +4,7 @@ import { checkInvariants } from "../../src/index.js";
 import { Random } from "../../src/sim/random.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
 import { SchedulerMetrics } from "../../src/watch/index.js";
-import { slow, testMany } from "../support/tiers.js";
+import { fewerInCI, slow, testMany } from "../support/tiers.js";
 import { minute, open, queuesOf } from "./machines.js";
 
 const hour = 60 * minute;
@@ -267,7 +267,7 @@ describe("the quarantine", () => {
 });
 
 const seeds = Array.from({ length: Number(process.env["SEEDS"] ?? 8) }, (_, seed) => seed);
-testMany(seeds)(
+testMany(fewerInCI(seeds))(
   "a random mix ends without overfilling a GPU, across a restart: %i",
   slow,
   async (seed) => {

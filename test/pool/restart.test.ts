@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { type JobOptions, openPool, type PoolOptions } from "../../src/host/index.js";
 import type { Store } from "../../src/host/store.js";
 import { ManualClock, MemoryStore } from "../../src/testing/index.js";
-import { slow } from "../support/tiers.js";
+import { costly } from "../support/tiers.js";
 import { each, killable, Machines, quiet, two } from "./machines.js";
 
 const jobs: readonly JobOptions<unknown>[] = [
@@ -115,7 +115,7 @@ describe("a pool that is opened again", () => {
 });
 
 describe("a pool that is killed", () => {
-  test("reaches the same outcomes, whichever write was the last", slow, async () => {
+  test("reaches the same outcomes, whichever write was the last", costly, async () => {
     const expected = await live(new MemoryStore(), new Machines());
     expect(expected).toEqual({
       single: "succeeded: all members succeeded",

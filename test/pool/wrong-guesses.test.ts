@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { openPool } from "../../src/host/index.js";
 import { runHealthyWeek } from "../support/healthy-week.mjs";
 import { gridOf, hour, minute, second, simulatedLab } from "../support/simulated-lab.mjs";
-import { slow, testMany } from "../support/tiers.js";
+import { costly, slow, testMany } from "../support/tiers.js";
 
 const bug = { ms: 8 * second, fails: true };
 const cpu = { each: { vcore: 1 } };
@@ -163,7 +163,10 @@ test.each([
 });
 
 // The mean of a single week depends on which runs its few jobs happen to meet.
-test("ten healthy weeks cost other users at most 5 %", { ...slow, timeout: 600_000 }, async () => {
+test("ten healthy weeks cost other users at most 5 %", {
+  ...costly,
+  timeout: 600_000,
+}, async () => {
   const waits = { on: 0, off: 0 };
   for (let seed = 1; seed <= 10; seed++) {
     const week = await runHealthyWeek(openPool, seed);

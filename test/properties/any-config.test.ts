@@ -12,7 +12,7 @@ import { hash } from "../../src/query/hash.js";
 import { missingConfirmations } from "../../src/testing/index.js";
 import { allProfiles } from "../core/flow/queue/world.js";
 import { clearingOf } from "../support/reload-commands.js";
-import { slow } from "../support/tiers.js";
+import { costly } from "../support/tiers.js";
 
 type Any = fc.Arbitrary<unknown>;
 
@@ -309,7 +309,7 @@ function call(before: SchedulerState, requests: readonly Request[], wait = 0): S
 
 test.each(allProfiles)(
   "Q-67, Q-105, X-01 whatever is configured, nothing throws (%s)",
-  slow,
+  costly,
   async (profile) => {
     const seen = { files: 0, accepted: 0, reloads: 0, reloaded: 0, placed: 0, charged: 0 };
     await fc.assert(

@@ -4,7 +4,7 @@ import type { SchedulerState } from "../../src/core/model/state.js";
 import { restore } from "../../src/protocol/restore.js";
 import { snapshot } from "../../src/protocol/snapshot.js";
 import { type Script, scripts } from "../reference/script.js";
-import { slow } from "../support/tiers.js";
+import { costly } from "../support/tiers.js";
 
 interface Damage {
   readonly kind: "drop" | "repeat" | "move" | "change";
@@ -54,7 +54,7 @@ function goOn(script: Script, from: SchedulerState, calls: Script["calls"]): voi
   if (state.now < 1e12) script.advance(state, {}, state.now + 86_400_000);
 }
 
-test("X-01 a damaged snapshot is rejected or gives a usable state", slow, async () => {
+test("X-01 a damaged snapshot is rejected or gives a usable state", costly, async () => {
   const outcomes = { refused: 0, accepted: 0 };
   const many = fc.array(damages, { minLength: 20, maxLength: 20 });
   await fc.assert(

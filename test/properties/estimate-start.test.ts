@@ -10,7 +10,7 @@ import { simulate, startOf } from "../../src/sim/run/simulate.js";
 import { defaultSettings, type SimulationSettings } from "../../src/sim/settings.js";
 import type { Job, Workload } from "../../src/sim/workload.js";
 import { aConfig } from "../../src/testing/index.js";
-import { slow } from "../support/tiers.js";
+import { costly } from "../support/tiers.js";
 
 const minute = 60_000;
 const atOnce = { min: 0, max: 0 };
@@ -72,7 +72,7 @@ function play(workload: Workload, settings: SimulationSettings) {
 
 test(
   "L-02 with true run times each start is foretold, and nothing has been asked",
-  slow,
+  costly,
   async () => {
     let foretold = 0;
     await fc.assert(

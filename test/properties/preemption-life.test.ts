@@ -18,7 +18,7 @@ import {
   aRelease,
 } from "../../src/testing/index.js";
 import { allProfiles, World } from "../core/flow/queue/world.js";
-import { slow } from "../support/tiers.js";
+import { costly } from "../support/tiers.js";
 
 const leaves = ["root.p.a", "root.p.b", "root.c"] as const;
 const sizes = ["v=1", "v=2", "v=3", "v=1 m=1"] as const;
@@ -174,7 +174,7 @@ class Life {
   }
 }
 
-test("C-225 C-255 invariants hold whatever happens to victims", slow, async () => {
+test("C-225 C-255 invariants hold whatever happens to victims", costly, async () => {
   let evicted = 0;
   await fc.assert(
     fc.property(someLife, ({ profile, evictions, start, commands }) => {

@@ -9,7 +9,7 @@ import type { ProfileName } from "../../src/core/model/profile/profile.js";
 import { findOscillation } from "../../src/protocol/find-oscillation.js";
 import type { TraceLine } from "../../src/protocol/trace.js";
 import { aConfig, aNode, anApplication, anAsk, aRelease } from "../../src/testing/index.js";
-import { slow } from "../support/tiers.js";
+import { costly } from "../support/tiers.js";
 
 const minute = 60_000;
 const leaves = ["root.p.a", "root.p.b", "root.q.c", "root.d"] as const;
@@ -87,7 +87,7 @@ function isEviction({ preemption }: Release): boolean {
 }
 
 describe("work that comes back when it is evicted", () => {
-  test("C-150 evictions end", slow, async () => {
+  test("C-150 evictions end", costly, async () => {
     let evicted = 0;
     await fc.assert(
       fc.property(someLoop, (loop) => {

@@ -13,7 +13,7 @@ import { Script } from "../reference/script.js";
 import { contestedCommands, contestedWorldsOf } from "../support/contested-worlds.js";
 import { hostView } from "../support/host-view.js";
 import { livelyCommands, livelyWays } from "../support/lively-worlds.js";
-import { slow } from "../support/tiers.js";
+import { costly, slow } from "../support/tiers.js";
 
 const commands = fc.oneof(...contestedCommands, ...livelyCommands);
 let sample: Script[] | undefined;
@@ -38,7 +38,7 @@ function reworded(effects: readonly Effect[]): Effect[] {
   );
 }
 
-test("the record alone restores what the host was told, whatever its wording", slow, async () => {
+test("the record alone restores what the host was told, whatever its wording", costly, async () => {
   const all = JSON.stringify(
     (await scripts()).map(({ calls }) => calls.map(({ effects }) => effects)),
   );

@@ -18,7 +18,7 @@ import { tallyWaiting } from "../../src/query/tally-waiting.js";
 import { aConfig, aGang, anApplication, anAsk, aRelease } from "../../src/testing/index.js";
 import { applyRemedy } from "../support/apply-remedy.js";
 import { explainedAsks, pendingAsks } from "../support/explain-all.js";
-import { slow } from "../support/tiers.js";
+import { costly, slow } from "../support/tiers.js";
 import { allocatedKeys, gang, hour, rack, submit } from "./gang-cluster.js";
 
 const settings = { numRuns: 20, seed: 20, endOnFailure: true };
@@ -105,7 +105,7 @@ async function forEachState(
   );
 }
 
-test("L-02 a remedy marked isEnough starts the job, in every profile", slow, async () => {
+test("L-02 a remedy marked isEnough starts the job, in every profile", costly, async () => {
   let applied = 0;
   await forEachState((state, host) => {
     for (const applicationID of new Set(obstacles(state, host).map((ask) => ask.applicationID))) {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { peekIndex } from "../../src/core/index/index-cache.js";
 import { allProfiles } from "../core/flow/queue/world.js";
-import { slow } from "../support/tiers.js";
+import { fewerInCI, slow } from "../support/tiers.js";
 import { ClusterLife } from "./cluster-life.js";
 import { footprint } from "./footprint.js";
 
@@ -18,7 +18,7 @@ function usualSize(life: ClusterLife, from: number, to: number): number {
   return sizes.reduce((sum, size) => sum + size) / moments;
 }
 
-test.each(allProfiles)(
+test.each(fewerInCI(allProfiles))(
   "S-64 %s: a state and its index do not grow with what has been",
   slow,
   (profile) => {

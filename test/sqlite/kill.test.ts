@@ -12,7 +12,7 @@ import { Random } from "../../src/sim/random.js";
 import { sqliteStore } from "../../src/sqlite/index.js";
 import { bundle } from "../support/bundle.js";
 import { Folder } from "../support/folder.js";
-import { slow } from "../support/tiers.js";
+import { costly, slow } from "../support/tiers.js";
 import { RandomLife } from "./random-life.js";
 
 const folder = new Folder();
@@ -79,7 +79,7 @@ test("the lock ends with its process, even if that has not been reaped", slow, a
   open();
 });
 
-test("after SIGKILL nothing is lost, and undelivered effects are delivered", slow, async () => {
+test("after SIGKILL nothing is lost, and undelivered effects are delivered", costly, async () => {
   const path = join(folder.path, "killed.db");
   const random = new Random(Date.now());
   const whole = new RandomLife();

@@ -13,7 +13,7 @@ import {
   type OpenHost,
   type Pod,
 } from "../../src/testing/index.js";
-import { slow } from "../support/tiers.js";
+import { fewerInCI, slow } from "../support/tiers.js";
 
 const config = aConfig("root.a");
 
@@ -41,7 +41,7 @@ function saying(change: (request: Request) => Request): OpenHost {
 }
 
 describe("a host that does all", () => {
-  test.each(["classic", "modern", "batch"] as const)(
+  test.each(fewerInCI(["classic", "modern", "batch"] as const))(
     "has no findings (%s)",
     slow,
     async (profile) => {
@@ -70,111 +70,113 @@ describe("a faulty shim gets a finding when it fails", () => {
   const wasStopped = ({ pods }: HostWorld, { arrival }: Pod) =>
     pods.started.get(arrival)?.wasStopped === true;
 
-  test.each<[duty: string, finding: RegExp, broken: OpenHost]>([
-    [
-      "to start pods",
-      /was placed on n\d+ and never started$/,
-      withPods(() => ({ start: nothing })),
-    ],
-    [
-      "to end pods",
-      /was released \(TIMEOUT\), but is still running$/,
-      withPods(() => ({ stop: nothing })),
-    ],
-    [
-      "to end the pods of who has left",
-      /^"\w+" of "job-\d+" is running without an allocation$/,
-      withPods(() => ({ stop: nothing })),
-    ],
-    [
-      "to confirm releases",
-      /has stopped, but its release \(\w+\) was never confirmed$/,
-      withPods((world) => ({
-        onGone: (hear) => world.pods.onGone((pod) => wasStopped(world, pod) || hear(pod)),
-      })),
-    ],
-    [
-      "to wait until a pod is gone",
-      /was released while it was still running$/,
-      withPods(({ pods }) => {
-        let hear: (pod: Pod) => void = nothing;
-        return {
+  test.each<[duty: string, finding: RegExp, broken: OpenHost]>(
+    fewerInCI([
+      [
+        "to start pods",
+        /was placed on n\d+ and never started$/,
+        withPods(() => ({ start: nothing })),
+      ],
+      [
+        "to end pods",
+        /was released \(TIMEOUT\), but is still running$/,
+        withPods(() => ({ stop: nothing })),
+      ],
+      [
+        "to end the pods of who has left",
+        /^"\w+" of "job-\d+" is running without an allocation$/,
+        withPods(() => ({ stop: nothing })),
+      ],
+      [
+        "to confirm releases",
+        /has stopped, but its release \(\w+\) was never confirmed$/,
+        withPods((world) => ({
+          onGone: (hear) => world.pods.onGone((pod) => wasStopped(world, pod) || hear(pod)),
+        })),
+      ],
+      [
+        "to wait until a pod is gone",
+        /was released while it was still running$/,
+        withPods(({ pods }) => {
+          let hear: (pod: Pod) => void = nothing;
+          return {
+            onGone: (listener) => {
+              hear = listener;
+            },
+            stop: ({ arrival }) => {
+              const pod = pods.started.get(arrival);
+              pods.stop({ arrival });
+              if (pod !== undefined) hear(pod);
+            },
+          };
+        }),
+      ],
+      [
+        "to confirm with the word of the release",
+        /was confirmed as STOPPED_BY_RM, but requested as \w+$/,
+        saying((request) =>
+          request.kind === "releaseAllocation"
+            ? { ...request, terminationType: "STOPPED_BY_RM" }
+            : request,
+        ),
+      ],
+      [
+        "to report what ends by itself",
+        /has exited, but was not released$/,
+        withPods((world) => ({
+          onGone: (hear) => world.pods.onGone((pod) => wasStopped(world, pod) && hear(pod)),
+        })),
+      ],
+      [
+        "to look, after a restart, at what has ended meanwhile",
+        /has exited, but was not released$/,
+        withPods(({ pods }) => ({
+          started: new Map([...pods.started].map(([id, pod]) => [id, { ...pod, hasEnded: false }])),
+        })),
+      ],
+      [
+        "to look at what runs already",
+        /was started twice$/,
+        withPods(() => ({ started: new Map() })),
+      ],
+      [
+        "to keep its state",
+        /^the scheduler lost its nodes in a restart$/,
+        (world) => open({ ...world, store: new MemoryStore() }),
+      ],
+      [
+        "to wake up",
+        /^a timer was due, but `tick` was not called$/,
+        (world) => open({ ...world, clock: { ...world.clock, after: () => nothing } }),
+      ],
+      [
+        "that news may come twice",
+        /^it threw: there is no pod \d+$/,
+        withPods(({ pods }) => ({
           onGone: (listener) => {
-            hear = listener;
+            const known = new Set<number>();
+            pods.onGone((pod) => {
+              if (known.has(pod.arrival)) throw new Error(`there is no pod ${pod.arrival}`);
+              known.add(pod.arrival);
+              listener(pod);
+            });
           },
-          stop: ({ arrival }) => {
-            const pod = pods.started.get(arrival);
-            pods.stop({ arrival });
-            if (pod !== undefined) hear(pod);
-          },
-        };
-      }),
-    ],
-    [
-      "to confirm with the word of the release",
-      /was confirmed as STOPPED_BY_RM, but requested as \w+$/,
-      saying((request) =>
-        request.kind === "releaseAllocation"
-          ? { ...request, terminationType: "STOPPED_BY_RM" }
-          : request,
-      ),
-    ],
-    [
-      "to report what ends by itself",
-      /has exited, but was not released$/,
-      withPods((world) => ({
-        onGone: (hear) => world.pods.onGone((pod) => wasStopped(world, pod) && hear(pod)),
-      })),
-    ],
-    [
-      "to look, after a restart, at what has ended meanwhile",
-      /has exited, but was not released$/,
-      withPods(({ pods }) => ({
-        started: new Map([...pods.started].map(([id, pod]) => [id, { ...pod, hasEnded: false }])),
-      })),
-    ],
-    [
-      "to look at what runs already",
-      /was started twice$/,
-      withPods(() => ({ started: new Map() })),
-    ],
-    [
-      "to keep its state",
-      /^the scheduler lost its nodes in a restart$/,
-      (world) => open({ ...world, store: new MemoryStore() }),
-    ],
-    [
-      "to wake up",
-      /^a timer was due, but `tick` was not called$/,
-      (world) => open({ ...world, clock: { ...world.clock, after: () => nothing } }),
-    ],
-    [
-      "that news may come twice",
-      /^it threw: there is no pod \d+$/,
-      withPods(({ pods }) => ({
-        onGone: (listener) => {
-          const known = new Set<number>();
-          pods.onGone((pod) => {
-            if (known.has(pod.arrival)) throw new Error(`there is no pod ${pod.arrival}`);
-            known.add(pod.arrival);
-            listener(pod);
-          });
-        },
-      })),
-    ],
-    [
-      "that it can be started more than once",
-      /^it did not start: the port is taken$/,
-      (() => {
-        let isOpen = false;
-        return (world: HostWorld) => {
-          if (isOpen) throw new Error("the port is taken");
-          isOpen = true;
-          return open(world);
-        };
-      })(),
-    ],
-  ])("%s", slow, async (_, finding, broken) => {
+        })),
+      ],
+      [
+        "that it can be started more than once",
+        /^it did not start: the port is taken$/,
+        (() => {
+          let isOpen = false;
+          return (world: HostWorld) => {
+            if (isOpen) throw new Error("the port is taken");
+            isOpen = true;
+            return open(world);
+          };
+        })(),
+      ],
+    ]),
+  )("%s", slow, async (_, finding, broken) => {
     expect(await checkHost(broken)).toContainEqual(expect.stringMatching(finding));
   });
 

@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { createScheduler } from "../../src/host/index.js";
 import type { ProfileName, Release, Request } from "../../src/index.js";
 import { checkHost, FakeShim, type OpenHost, type Pods } from "../../src/testing/index.js";
-import { slow } from "../support/tiers.js";
+import { costly, fewerInCI, slow } from "../support/tiers.js";
 
 const queues = { partitions: [{ queues: [{ name: "a", submitacl: "*" }] }] };
 const preempted = "PREEMPTED_BY_SCHEDULER";
@@ -59,20 +59,22 @@ function shimWith(fault: Fault, profile: ProfileName = "batch"): OpenHost {
 const is = (type: string) => (release: Release) =>
   release.terminationType === type || release.preemption?.rule === type;
 
-test.each<[string, Fault, RegExp, ProfileName?]>([
-  ["ignores preemption", { ignores: is(preempted) }, /"victim".*PREEMPTED.*still running/],
-  ["ignores it in classic", { ignores: is(preempted) }, /"victim".*still running/, "classic"],
-  ["ignores it in modern", { ignores: is(preempted) }, /"victim".*still running/, "modern"],
-  ["keeps the survivors of a node loss", { ignores: is("degraded-gang") }, /"survivor".*running/],
-  ["ignores timeouts", { ignores: is("TIMEOUT") }, /TIMEOUT.*still running/],
-  ["keeps placeholders", { ignores: is("PLACEHOLDER_REPLACED") }, /REPLACED.*still running/],
-  ["keeps removed pods", { ignores: is("STOPPED_BY_RM") }, /running without an allocation/],
-  ["confirms a preemption early", { confirmsEarly: is(preempted) }, /while it was still running/],
-  ["confirms it as an exit", { confirmsAs: "STOPPED_BY_RM" }, /but requested as PREEMPTED/],
-  ["releases a whole job for one exit", { omitsKey: true }, /while it was still running/],
-  ["removes a job for one preempted pod", { removes: "on preemption" }, /the shim removed its/],
-  ["takes a reused key for a duplicate", { knowsPodsByKey: true }, /never started/],
-])("checkHost reports a shim that %s", slow, async (...[, fault, finding, profile]) => {
+test.each<[string, Fault, RegExp, ProfileName?]>(
+  fewerInCI([
+    ["ignores preemption", { ignores: is(preempted) }, /"victim".*PREEMPTED.*still running/],
+    ["ignores it in classic", { ignores: is(preempted) }, /"victim".*still running/, "classic"],
+    ["ignores it in modern", { ignores: is(preempted) }, /"victim".*still running/, "modern"],
+    ["keeps the survivors of a node loss", { ignores: is("degraded-gang") }, /"survivor".*running/],
+    ["ignores timeouts", { ignores: is("TIMEOUT") }, /TIMEOUT.*still running/],
+    ["keeps placeholders", { ignores: is("PLACEHOLDER_REPLACED") }, /REPLACED.*still running/],
+    ["keeps removed pods", { ignores: is("STOPPED_BY_RM") }, /running without an allocation/],
+    ["confirms a preemption early", { confirmsEarly: is(preempted) }, /while it was still running/],
+    ["confirms it as an exit", { confirmsAs: "STOPPED_BY_RM" }, /but requested as PREEMPTED/],
+    ["releases a whole job for one exit", { omitsKey: true }, /while it was still running/],
+    ["removes a job for one preempted pod", { removes: "on preemption" }, /the shim removed its/],
+    ["takes a reused key for a duplicate", { knowsPodsByKey: true }, /never started/],
+  ]),
+)("checkHost reports a shim that %s", slow, async (...[, fault, finding, profile]) => {
   expect(await checkHost(shimWith(fault, profile))).toContainEqual(expect.stringMatching(finding));
 });
 
@@ -86,7 +88,7 @@ test(
   },
 );
 
-test("a shim may remove an application with its last pod", slow, async () => {
+test("a shim may remove an application with its last pod", costly, async () => {
   expect(await checkHost(shimWith({ removes: "when empty" }))).toEqual([]);
 });
 

@@ -16,7 +16,7 @@ import { Machines, quiet } from "../pool/machines.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 import { jobsIn, statusOf } from "../support/pages.js";
-import { slow, testMany } from "../support/tiers.js";
+import { fewerInCI, slow, testMany } from "../support/tiers.js";
 
 const folder = new Folder();
 const range = (length) => Array.from({ length }, (_, i) => i);
@@ -154,7 +154,7 @@ function checkReport({ path, clock }: Drive, jobs, isPruned: boolean): void {
   expect(shown.sort(byJob)).toEqual(expected.sort(byJob));
 }
 
-testMany(range(Number(env.SEEDS ?? 8)).map((i) => i + 1))(
+testMany(fewerInCI(range(Number(env.SEEDS ?? 8)).map((i) => i + 1)))(
   "the status page and the report agree with the jobs' statuses: seed %i",
   slow,
   async (seed) => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { slow, testMany } from "../../support/tiers.js";
+import { fewerInCI, slow, testMany } from "../../support/tiers.js";
 import { day, dice, hour, minute, nodesOf, range, second } from "../support/cluster.js";
 import { SharedCluster } from "../support/shared-cluster.js";
 import { SparkCluster, size } from "../support/spark-cluster.js";
@@ -111,7 +111,7 @@ describe("B-05 executors within minResources", () => {
     expect([jobs.map(({ hasEnded }) => hasEnded), cluster.evicted]).toEqual([[true, true], []]);
   });
 
-  testMany(range(20))("all start in a stream of jobs: seed %i", slow, (seed) => {
+  testMany(fewerInCI(range(20)))("all start in a stream of jobs: seed %i", slow, (seed) => {
     const { int, pick } = dice(seed);
     const cluster = new SparkCluster(6, size(31, 120));
     for (const i of range(30)) {

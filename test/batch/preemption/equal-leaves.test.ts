@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { advanceWithout, findDifference } from "../../simulation/reference.js";
 import { loadCountedCore } from "../../support/counted-core.js";
-import { slow } from "../../support/tiers.js";
+import { costly } from "../../support/tiers.js";
 import { dice, hour, minute, nodesOf, range, seeds } from "../support/cluster.js";
 import { consolidation, fairShare, fence, SharedCluster } from "../support/shared-cluster.js";
 
@@ -69,7 +69,7 @@ const variants = [
 ];
 
 test("B-34 sites with many empty leaves decide as the reference mode does", {
-  ...slow,
+  ...costly,
   timeout: 900_000,
 }, () => {
   const rules = seeds(12).flatMap((seed) => {
@@ -94,7 +94,7 @@ test("B-34 sites with many empty leaves decide as the reference mode does", {
   expect(rules).toContain("fair-share");
 });
 
-test("B-34 reclaim costs in proportion to the queues with jobs", slow, async () => {
+test("B-34 reclaim costs in proportion to the queues with jobs", costly, async () => {
   const core = await loadCountedCore();
   const workAmong = (waiting, idle) => {
     const own = leavesOf("u", waiting, (i) => ({ submitacl: `user${i}` }));

@@ -1,7 +1,7 @@
 // Victims that are legal in only one order, on more nodes than the exhaustive search covers.
 import { expect, onTestFinished, test, vi } from "vitest";
 import { GangLosses } from "../../../src/core/flow/preemption/units/gang-losses.js";
-import { slow } from "../../support/tiers.js";
+import { costly, slow } from "../../support/tiers.js";
 import { dice, hour, minute, nodesOf, range } from "../support/cluster.js";
 import { SharedCluster, tenants } from "../support/shared-cluster.js";
 
@@ -172,7 +172,7 @@ function tightCluster(seed) {
   return { isLegal, hasStarted: cluster.running("owner") === count };
 }
 
-test("in tight clusters, all victims are legal and few owners miss theirs", slow, () => {
+test("in tight clusters, all victims are legal and few owners miss theirs", costly, () => {
   const outcomes = range(100).map(tightCluster);
   expect(outcomes.filter(({ isLegal }) => !isLegal)).toEqual([]);
   expect(outcomes.filter(({ hasStarted }) => !hasStarted).length).toBeLessThanOrEqual(2);

@@ -7,7 +7,7 @@ import {
 } from "../../../src/core/flow/preemption/units/exhaustive-search.js";
 import { VictimSearch } from "../../../src/core/flow/preemption/units/victim-search.js";
 import { VictimSet } from "../../../src/core/flow/preemption/units/victim-set.js";
-import { slow } from "../../support/tiers.js";
+import { costly } from "../../support/tiers.js";
 import { dice, hour, minute, nodesOf, racks, range, seeds } from "../support/cluster.js";
 import { fairShare, SharedCluster, tenants } from "../support/shared-cluster.js";
 
@@ -100,7 +100,7 @@ function playRandomSite(seed) {
 }
 
 test("B-12 the bound rules out no victims that a search without it finds", {
-  ...slow,
+  ...costly,
   timeout: 900_000,
 }, () => {
   // Without the bound, every gang counts as gone and no domain is required.

@@ -5,7 +5,7 @@ import * as classes from "../../../src/core/flow/cycle/try-ask-class.js";
 import * as groups from "../../../src/core/flow/reservation/behind-holders.js";
 import * as scans from "../../../src/core/flow/reservation/failed-scan.js";
 import * as planner from "../../../src/core/flow/reservation/plan-reservation.js";
-import { slow } from "../../support/tiers.js";
+import { fewerInCI, slow } from "../../support/tiers.js";
 import { guaranteed, hour, minute, nodesOf, range } from "../support/cluster.js";
 import { SharedCluster } from "../support/shared-cluster.js";
 
@@ -62,7 +62,7 @@ describe.each([
     expect(waitBehind(12, groups, options)).toBe(30 * minute);
   });
 
-  test.each(backlogs)(
+  test.each(fewerInCI(backlogs))(
     "a job reserves although 200 wait with %s",
     { tags: "slow" },
     (_, groups, options) => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { podTags } from "../../../src/constraints/index.js";
 import { restore, snapshot } from "../../../src/protocol/index.js";
-import { slow } from "../../support/tiers.js";
+import { fewerInCI, slow } from "../../support/tiers.js";
 import { Cluster, day, dice, hour, minute, nodesOf, onEach, range } from "../support/cluster.js";
 
 const patience = 10 * minute;
@@ -92,10 +92,14 @@ const holders = {
 };
 
 describe.each(Object.keys(streams))("promise 8 beside %s without limits", (stream) => {
-  test.each(Object.keys(holders))("%s starts within four times the longest job", slow, (holder) => {
-    for (const seed of range(4))
-      expect(waitBeside(streams[stream], holders[holder](), seed)).toBeLessThanOrEqual(4);
-  });
+  test.each(fewerInCI(Object.keys(holders)))(
+    "%s starts within four times the longest job",
+    slow,
+    (holder) => {
+      for (const seed of range(4))
+        expect(waitBeside(streams[stream], holders[holder](), seed)).toBeLessThanOrEqual(4);
+    },
+  );
 });
 
 /** Two nodes. "long" runs on the first, and the user "ada" is known for jobs of five minutes. */

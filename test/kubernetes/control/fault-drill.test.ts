@@ -4,7 +4,7 @@
 // outcomes with the defences on, which test/bench/outcomes.mjs judges against those of another build.
 
 import { describe, expect, test } from "vitest";
-import { slow } from "../../support/tiers.js";
+import { costly, fewerInCI, slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import {
   cannotMount,
@@ -383,35 +383,43 @@ describe.each((process.env.SEEDS ?? "1").split(",").map(Number))("with seed %i",
     if (process.env.SEEDS) process.stdout.write(`${JSON.stringify({ seed, ...row }, brief)}\n`);
   }
 
-  test.for(lasting)("other work goes on if %s", slow, async ([name, inject, ownNodes, cause]) => {
-    undisturbed ??= drill(seed);
-    const base = await undisturbed;
-    expect(base).toMatchObject({ failed: 0, unserved: 0, retries: 0 });
-    const on = await drill(seed, { inject });
-    const cost = base.workingPercent - on.workingPercent;
-    // No job may fail here, so only the figures need a run without the defences.
-    if (process.env.SEEDS) {
-      const off = await drill(seed, { inject }, defencesOff);
-      print({ name, cost, costOff: base.workingPercent - off.workingPercent, on, off });
-    }
-    expect(on).toMatchObject({ failed: 0, unserved: 0 });
-    const tolerance = name === "a webhook refuses bindings" ? 5.6 : 5;
-    expect(cost).toBeLessThanOrEqual((100 * ownNodes) / nodes + tolerance);
-    expect(on.messages.some((message) => cause?.test(message))).toBe(cause !== undefined);
-  });
+  test.for(fewerInCI(lasting))(
+    "other work goes on if %s",
+    slow,
+    async ([name, inject, ownNodes, cause]) => {
+      undisturbed ??= drill(seed);
+      const base = await undisturbed;
+      expect(base).toMatchObject({ failed: 0, unserved: 0, retries: 0 });
+      const on = await drill(seed, { inject });
+      const cost = base.workingPercent - on.workingPercent;
+      // No job may fail here, so only the figures need a run without the defences.
+      if (process.env.SEEDS) {
+        const off = await drill(seed, { inject }, defencesOff);
+        print({ name, cost, costOff: base.workingPercent - off.workingPercent, on, off });
+      }
+      expect(on).toMatchObject({ failed: 0, unserved: 0 });
+      const tolerance = name === "a webhook refuses bindings" ? 5.6 : 5;
+      expect(cost).toBeLessThanOrEqual((100 * ownNodes) / nodes + tolerance);
+      expect(on.messages.some((message) => cause?.test(message))).toBe(cause !== undefined);
+    },
+  );
 
-  test.for(outages)("work resumes if %s for %i minutes", slow, async ([name, minutes, inject]) => {
-    const row = { inject, repairAfterMs: minutes * minute };
-    const on = await drill(seed, row);
-    const off = await drill(seed, row, defencesOff);
-    print({ name, minutes, on, off });
-    expect(on.failed, "failed jobs").toBeLessThanOrEqual(off.failed);
-    // A lone faulty node may still wait for its backoff.
-    const excused = name.startsWith("a node") ? 100 / nodes : 0;
-    expect(on.workingPercent + excused, "working GPUs").toBeGreaterThanOrEqual(
-      0.9 * off.workingPercent,
-    );
-  });
+  test.for(fewerInCI(outages))(
+    "work resumes if %s for %i minutes",
+    slow,
+    async ([name, minutes, inject]) => {
+      const row = { inject, repairAfterMs: minutes * minute };
+      const on = await drill(seed, row);
+      const off = await drill(seed, row, defencesOff);
+      print({ name, minutes, on, off });
+      expect(on.failed, "failed jobs").toBeLessThanOrEqual(off.failed);
+      // A lone faulty node may still wait for its backoff.
+      const excused = name.startsWith("a node") ? 100 / nodes : 0;
+      expect(on.workingPercent + excused, "working GPUs").toBeGreaterThanOrEqual(
+        0.9 * off.workingPercent,
+      );
+    },
+  );
 
   test.for(sparse)("few jobs fail and none waits if %s", slow, async ([name, row]) => {
     const on = await drill(seed, row);
@@ -424,7 +432,7 @@ describe.each((process.env.SEEDS ?? "1").split(",").map(Number))("with seed %i",
     expect([...new Set(named)]).toEqual(row.inject ? ["n0"] : []);
   });
 
-  test.for(amongCoupled)("the defences cost no job if %s", slow, async ([name, row]) => {
+  test.for(amongCoupled)("the defences cost no job if %s", costly, async ([name, row]) => {
     const on = await drill(seed, row);
     const off = await drill(seed, row, defencesOff);
     print({ name, on, off });

@@ -5,7 +5,7 @@ import { load } from "js-yaml";
 import { describe, expect, test } from "vitest";
 import { readJob } from "../../../src/kubernetes/objects/read-job.js";
 import { pendingReasons } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
-import { slow } from "../../support/tiers.js";
+import { fewerInCI, slow } from "../../support/tiers.js";
 import {
   cannotMount,
   crashesAfter,
@@ -208,11 +208,13 @@ describe("after an early crash", () => {
       expect([cluster.running(job), job.losses]).toEqual([2, 2]);
     }));
 
-  test.for([
-    [["n0"], 1],
-    [["n0"], 2],
-    [["n0", "n1"], 2],
-  ] as const)("the nodes %j fail no Job in the backlog of %i teams", slow, ([nodes, teams]) =>
+  test.for(
+    fewerInCI([
+      [["n0"], 1],
+      [["n0"], 2],
+      [["n0", "n1"], 2],
+    ] as const),
+  )("the nodes %j fail no Job in the backlog of %i teams", slow, ([nodes, teams]) =>
     run(6, async (cluster) => {
       for (let i = 0; i < 30; i++) cluster.submit(`team${i % teams}`, `job${i}`, { runMs: hour });
       await cluster.outage(10 * hour, crash, nodes);

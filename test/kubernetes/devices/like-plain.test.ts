@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { slow } from "../../support/tiers.js";
+import { fewerInCI, slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { DeviceCluster } from "../support/device-cluster.js";
 import { claimingPods, gpuNode, gpus, where } from "../support/devices.js";
@@ -58,7 +58,7 @@ function run(jobs: readonly Job[], style: Style, nodeNames: readonly string[], s
   return { starts, victims: cluster.evicted };
 }
 
-test.for([1, 2, 3, 4, 5, 6, 7, 8])(
+test.for(fewerInCI([1, 2, 3, 4, 5, 6, 7, 8]))(
   "devices behave like a plain resource, seed %i",
   slow,
   (seed) => {

@@ -7,7 +7,7 @@ import {
 import { listSegments, readSegment } from "../../../src/kubernetes/recording/read-segment.js";
 import { aConfig } from "../../../src/testing/index.js";
 import { Folder } from "../../support/folder.js";
-import { slow } from "../../support/tiers.js";
+import { costly, slow } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { aPod, FakeKubernetes, gangPods } from "../support/fake-kubernetes.js";
 import type { ObjectCluster } from "../support/object-cluster.js";
@@ -112,7 +112,7 @@ test.each([
   expect(overtakes(cluster, ms)).toBe(expected);
 });
 
-test("no new pod overtakes the unbound members of started gangs", slow, () => {
+test("no new pod overtakes the unbound members of started gangs", costly, () => {
   const cluster = new FakeKubernetes(aConfig("root.a"));
   cluster.addNode("n1", "gpu=600");
   for (let i = 0; i < 300; i++) {

@@ -1,7 +1,7 @@
 // The advice on Spark in docs/guides/operators.md, for applications whose executors come and go.
 import { describe, expect, test } from "vitest";
 import { dice, range } from "../../batch/support/cluster.js";
-import { slow } from "../../support/tiers.js";
+import { fewerInCI, slow } from "../../support/tiers.js";
 import { DynamicSparkCluster, type SparkJob } from "../support/dynamic-spark.js";
 import { yunikorn } from "../support/objects.js";
 
@@ -41,19 +41,21 @@ describe.each(["success", "deletion"] as const)("with an executor's %s reported 
     return cluster;
   }
 
-  test.each([
-    ["task groups", [{}, { executors: fixed(2) }]],
-    [
-      "minResources",
-      [{ declaration: "minResources" }, { declaration: "minResources", executors: fixed(2) }],
-    ],
-    ["no declaration, under maxapplications", [{ declaration: "none", executors: from(0) }], 4],
-    [
-      "task groups from zero, under maxapplications",
-      [{ executors: from(0) }, { executors: from(0, 2) }, {}],
-      4,
-    ],
-  ])("every application on a full cluster succeeds: %s", slow, (_, kinds, maxapplications) => {
+  test.each(
+    fewerInCI([
+      ["task groups", [{}, { executors: fixed(2) }]],
+      [
+        "minResources",
+        [{ declaration: "minResources" }, { declaration: "minResources", executors: fixed(2) }],
+      ],
+      ["no declaration, under maxapplications", [{ declaration: "none", executors: from(0) }], 4],
+      [
+        "task groups from zero, under maxapplications",
+        [{ executors: from(0) }, { executors: from(0, 2) }, {}],
+        4,
+      ],
+    ]),
+  )("every application on a full cluster succeeds: %s", slow, (_, kinds, maxapplications) => {
     const cluster = fullCluster(kinds, maxapplications);
     expect([cluster.finish(), [...cluster.overtaken], cluster.warnings]).toEqual([[], [], []]);
     expect(cluster.evicted.length).toBeGreaterThan(0);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { checkInvariants } from "../../../src/core/model/invariants.js";
 import { grantedTagsOf } from "../../../src/kubernetes/cache/trust.js";
 import { leadsTo } from "../../../src/kubernetes/reconcile/place-started.js";
-import { slow } from "../../support/tiers.js";
+import { costly } from "../../support/tiers.js";
 import { HandoverCluster } from "../support/handover-cluster.js";
 import * as make from "../support/objects.js";
 import { group, inGroup, ownedBy } from "../support/operator-pods.js";
@@ -99,7 +99,7 @@ function play(seed: number): number {
 }
 
 test("a new leader evicts nothing, rejects nothing, and keeps each application in its leaf", {
-  ...slow,
+  ...costly,
   timeout: 60_000 * seeds.length,
 }, () => {
   const displaced = seeds.reduce((sum, seed) => sum + play(seed), 0);

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { readHistory } from "../../../src/kubernetes/objects/read-history.js";
 import { historyOf } from "../../../src/kubernetes/reconcile/history.js";
-import { slow, testMany } from "../../support/tiers.js";
+import { fewerInCI, slow, testMany } from "../../support/tiers.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import {
@@ -133,8 +133,12 @@ function play(seed: number, changesLeader: boolean): string[] {
 
 const seeds = Array.from({ length: Number(process.env.SEEDS ?? 40) }, (_, seed) => seed);
 
-testMany(seeds)("a change of leader changes no later start or victim: seed %i", slow, (seed) => {
-  const expected = play(seed, false);
-  expect(expected.length).toBeGreaterThanOrEqual(16);
-  expect(play(seed, true)).toEqual(expected);
-});
+testMany(fewerInCI(seeds))(
+  "a change of leader changes no later start or victim: seed %i",
+  slow,
+  (seed) => {
+    const expected = play(seed, false);
+    expect(expected.length).toBeGreaterThanOrEqual(16);
+    expect(play(seed, true)).toEqual(expected);
+  },
+);

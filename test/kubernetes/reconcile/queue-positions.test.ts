@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { StatusThrottle } from "../../../src/kubernetes/control/status-throttle.js";
 import { waitingPods } from "../../../src/kubernetes/reconcile/reports/waiting-pods.js";
-import { slow } from "../../support/tiers.js";
+import { costly } from "../../support/tiers.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import { container, inQueue, labelled, nodes, pod, pods } from "../support/objects.js";
 
@@ -35,11 +35,16 @@ test("few pods of a large job show its position", () => {
   expect(positionsOf(cluster).filter(Boolean)).toHaveLength(8);
 });
 
-test("a start among 5,000 waiting jobs rewrites 26 pods, although the usage changes", slow, () => {
-  const cluster = fullCluster().add(...pods("p", 5000, container(7)));
-  const throttle = new StatusThrottle(10_000);
-  const countWrites = (now: number) => throttle.choose(waitingPods(cluster.shim, now), now).length;
-  expect([0, 1000].map(countWrites)).toEqual([0, 5000]);
-  expect(cluster.delete("Pod/running").nodesOf("p")).toBe("a1");
-  expect(countWrites(50_000)).toBe(26);
-});
+test(
+  "a start among 5,000 waiting jobs rewrites 26 pods, although the usage changes",
+  costly,
+  () => {
+    const cluster = fullCluster().add(...pods("p", 5000, container(7)));
+    const throttle = new StatusThrottle(10_000);
+    const countWrites = (now: number) =>
+      throttle.choose(waitingPods(cluster.shim, now), now).length;
+    expect([0, 1000].map(countWrites)).toEqual([0, 5000]);
+    expect(cluster.delete("Pod/running").nodesOf("p")).toBe("a1");
+    expect(countWrites(50_000)).toBe(26);
+  },
+);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { slow, testMany } from "../../support/tiers.js";
+import { fewerInCI, slow, testMany } from "../../support/tiers.js";
 import { inQueue, pod, pods, terminating } from "../support/objects.js";
 import {
   bound,
@@ -18,7 +18,7 @@ import { playRepair, repairs } from "../support/repair-orders.js";
 const seeds = Array.from({ length: Number(process.env["SEEDS"] ?? 6) }, (_, seed) => `${seed}`);
 const titles = Object.keys(repairs);
 
-testMany(titles)("in any order of changes, %s gets its nodes back", slow, (title) => {
+testMany(fewerInCI(titles))("in any order of changes, %s gets its nodes back", slow, (title) => {
   const runs = seeds.map((seed) => playRepair(repairs[title], seed));
   expect(runs.filter(({ count }) => count !== 4)).toEqual([]);
 });

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { slow } from "../../support/tiers.js";
+import { costly, slow } from "../../support/tiers.js";
 import { runEdits } from "../support/edit-run.js";
 
 const seeds = Number(process.env.SEEDS ?? 40);
 
 test("after any changes, no pod is pending that a restart would bind", {
-  ...slow,
+  ...costly,
   timeout: 300_000 + seeds * 1000,
 }, () => {
   const runs = Array.from({ length: seeds }, (_, seed) => runEdits(seed));

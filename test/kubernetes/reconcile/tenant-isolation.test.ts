@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { slow } from "../../support/tiers.js";
+import { costly, slow } from "../../support/tiers.js";
 import { guardedSetups, runNeighbours, runTenant } from "../support/tenant-run.js";
 
 const seeds = Number(process.env.SEEDS ?? 20);
@@ -25,7 +25,7 @@ test.each([
   ["queues that need the policies", guardedSetups],
 ])(
   "the same holds beside adopted pods, which gain no user, with %s",
-  { ...slow, timeout: 300_000 + seeds * 2000 },
+  { ...costly, timeout: 300_000 + seeds * 2000 },
   (_, setups) => {
     const bindings = Array.from({ length: seeds }, (_, seed) => runTenant(seed, setups, 30, true));
     expect(bindings.reduce((sum, count) => sum + count) / seeds).toBeGreaterThan(1);
@@ -33,7 +33,7 @@ test.each([
 );
 
 test("nothing that is written into a namespace names a pod, job or user of another", {
-  ...slow,
+  ...costly,
   timeout: 300_000 + seeds * 2000,
 }, () => {
   const texts = Array.from({ length: seeds }, (_, seed) => runNeighbours(seed))

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { loadWorkload } from "../../../src/cli/input/load-workload.js";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
-import { fewerInCI, slow } from "../../support/tiers.js";
+import { costly, fewerInCI, slow } from "../../support/tiers.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import { annotated, container, gpu, inQueue, merge, nodes, pods } from "../support/objects.js";
 import { group, inGroup, inPhase, job, ownedBy } from "../support/operator-pods.js";
@@ -86,7 +86,7 @@ test.each(
     ["without guarantees", ""],
     ["with preemption", guarantee],
   ]),
-)("simulated recordings of 60 jobs %s have the same mean wait", slow, async (name, settings) => {
+)("simulated recordings of 60 jobs %s have the same mean wait", costly, async (name, settings) => {
   const ratios = [];
   for (const seed of seeds) {
     const path = join(folder.path, `${name}${seed}`);

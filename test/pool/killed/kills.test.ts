@@ -8,7 +8,7 @@ import { beforeAll, expect, test } from "vitest";
 import { Random } from "../../../src/sim/random.js";
 import { bundle } from "../../support/bundle.js";
 import { Folder } from "../../support/folder.js";
-import { slow } from "../../support/tiers.js";
+import { costly } from "../../support/tiers.js";
 
 /** How often it is killed: 20 times in the suite, or as often as KILLS says. */
 const kills = Number(process.env["KILLS"] ?? 20);
@@ -51,7 +51,7 @@ function startsIn(name: string, outcomes: readonly Outcome[]): string[] {
 
 test(
   `a pool that is killed ${kills} times loses no job and starts no member twice`,
-  slow,
+  costly,
   async () => {
     const expected = await runToEnd("whole");
     expect(new Set(expected.map(([, state]) => state))).toEqual(new Set(["succeeded", "failed"]));

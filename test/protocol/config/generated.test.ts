@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeConfig } from "../../../src/protocol/config/index.js";
-import { slow } from "../../support/tiers.js";
+import { costly } from "../../support/tiers.js";
 
 const word = fc.constantFrom("a", "b", "root", "*", "a.b", "", "x y", "@recovery@", "1a", "g$");
 const number = fc.constantFrom<unknown>(0, 1, 5, "5", -1, 2.5, null, "1Gi", "500m", "5K");
@@ -58,7 +58,7 @@ const file = fc.record({
 
 test(
   "Q-219 generated configurations are decoded or refused, as text and as object alike",
-  slow,
+  costly,
   async () => {
     let accepted = 0;
     await fc.assert(

@@ -3,7 +3,7 @@ import { parseNodes, readManifests, simulate } from "../../../src/sim/index.js";
 import { exits } from "../../kubernetes/support/kubelet-statuses.js";
 import * as make from "../../kubernetes/support/objects.js";
 import { SimulatedCluster } from "../../kubernetes/support/simulated-cluster.js";
-import { slow } from "../../support/tiers.js";
+import { costly, slow } from "../../support/tiers.js";
 
 const long = { ...slow, timeout: 60_000 };
 const minute = 60_000;
@@ -135,7 +135,7 @@ describe("a lost node", () => {
     expect(run([sweep(5, 1)], options).jobs).toMatchObject([{ outcome: "done", worked: 50 }]);
   });
 
-  test("does not undo the earlier completions of a batch", long, () => {
+  test("does not undo the earlier completions of a batch", { ...long, ...costly }, () => {
     const { jobs } = run([sweep(100_000, 1)], { faults: [faultAt(1047)] });
     expect(jobs).toMatchObject([{ worked: 1e6, lost: 7, end: 1e6 + 8 }]);
   });

@@ -5,7 +5,7 @@ import { maxJobs } from "../../../src/sim/logs/job-log.js";
 import { readSwf } from "../../../src/sim/logs/swf.js";
 import { SwfJobs } from "../../../src/sim/logs/swf-jobs.js";
 import { jobSize, runTimeOf } from "../../../src/sim/workload.js";
-import { slow } from "../../support/tiers.js";
+import { fewerInCI, slow } from "../../support/tiers.js";
 import { readLog } from "./read-log.js";
 
 const hour = 3_600_000;
@@ -340,12 +340,14 @@ describe("the limit on jobs", () => {
     expect([1, 2].map((limit) => hasMoreRows(table, limit, isJob))).toEqual([true, false]);
   });
 
-  test.each([
-    ["s,r,g\ntomorrow,1,1\n", "0,1,0\n", least],
-    ["s,r,g\ntomorrow,1,1\n", "0,-1,1\n", least],
-    ["JobID|Submit|Elapsed|AllocCPUS\n1|tomorrow|1|1\n", "1.0|0|1|1\n", ""],
-    ["JobID|Submit|Elapsed|AllocCPUS\n1|tomorrow|1|1\n", "2|0|1|1\n", ""],
-  ])(
+  test.each(
+    fewerInCI([
+      ["s,r,g\ntomorrow,1,1\n", "0,1,0\n", least],
+      ["s,r,g\ntomorrow,1,1\n", "0,-1,1\n", least],
+      ["JobID|Submit|Elapsed|AllocCPUS\n1|tomorrow|1|1\n", "1.0|0|1|1\n", ""],
+      ["JobID|Submit|Elapsed|AllocCPUS\n1|tomorrow|1|1\n", "2|0|1|1\n", ""],
+    ]),
+  )(
     "does not count rows that are skipped: %#",
     { ...slow, timeout: 60_000 },
     (head, row, mapping) => {

@@ -6,7 +6,7 @@ import { simulate, startOf } from "../../../src/sim/run/simulate.js";
 import { readScenario } from "../../../src/sim/scenario/read-scenario.js";
 import { defaultSettings, type SimulationSettings } from "../../../src/sim/settings.js";
 import type { Workload } from "../../../src/sim/workload.js";
-import { slow, testMany } from "../../support/tiers.js";
+import { fewerInCI, slow, testMany } from "../../support/tiers.js";
 
 /** More than the cluster can hold, at several levels, with gangs that are held up and time out. */
 const crowded = `
@@ -55,13 +55,11 @@ function complaintsOf(workload: Workload, settings: SimulationSettings): string[
 const gates = ["off", "quota", "fit"] as const;
 const profiles = ["classic", "modern", "batch"] as const;
 
-testMany(gates.flatMap((startGate) => profiles.map((profile) => ({ startGate, profile }))))(
-  "every state and step of a crowded cluster is sound: $startGate, $profile",
-  slow,
-  (choice) => {
-    const read = readScenario(crowded);
-    if (!read.ok) throw new Error(read.message);
-    const settings = { ...defaultSettings, ...read.settings, ...choice, maxAttempts: 20 };
-    expect(complaintsOf(read.workload, settings)).toEqual([]);
-  },
-);
+testMany(
+  fewerInCI(gates.flatMap((startGate) => profiles.map((profile) => ({ startGate, profile })))),
+)("every state and step of a crowded cluster is sound: $startGate, $profile", slow, (choice) => {
+  const read = readScenario(crowded);
+  if (!read.ok) throw new Error(read.message);
+  const settings = { ...defaultSettings, ...read.settings, ...choice, maxAttempts: 20 };
+  expect(complaintsOf(read.workload, settings)).toEqual([]);
+});

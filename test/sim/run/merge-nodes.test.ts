@@ -8,7 +8,7 @@ import { aConfig } from "../../../src/testing/a-config.js";
 import { dice, range } from "../../batch/support/cluster.js";
 import { ganger, gangerLater } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
-import { slow, testMany } from "../../support/tiers.js";
+import { fewerInCI, slow, testMany } from "../../support/tiers.js";
 import { aJob, aWorkload, minutes } from "./a-workload.js";
 
 /** Each makes the particular nodes matter, or may do so. */
@@ -86,7 +86,7 @@ const savedSeeds = [621, 1937];
 
 const resultOf = ({ placements: _, requests: __, calls: ___, ...result }: RunRecord) => result;
 
-testMany([...savedSeeds, ...range(Number(process.env["SEEDS"] ?? 100))])(
+testMany([...savedSeeds, ...fewerInCI(range(Number(process.env["SEEDS"] ?? 100)))])(
   "a run gives the record of the real nodes, seed %i",
   (seed) => {
     const { workload, settings } = draw(seed);

@@ -8,7 +8,7 @@ import { simulate } from "../../../src/sim/run/simulate.js";
 import { readScenario } from "../../../src/sim/scenario/read-scenario.js";
 import { defaultSettings, type SimulationSettings } from "../../../src/sim/settings.js";
 import type { Workload } from "../../../src/sim/workload.js";
-import { slow } from "../../support/tiers.js";
+import { costly, fewerInCI, slow } from "../../support/tiers.js";
 
 const minute = 60_000;
 
@@ -216,18 +216,20 @@ test("53 gangs on 32 nodes finish in the 9 rounds that are possible", slow, () =
 describe("three days of a GPU cluster", () => {
   const workload = philly();
 
-  test("every job is done in the end, and two runs agree", slow, () => {
+  test("every job is done in the end, and two runs agree", costly, () => {
     const { run, hash } = traced(workload, defaultSettings);
     expect(run.jobs.length).toBe(1391);
     expect(run.jobs.filter((job) => job.outcome !== "done")).toEqual([]);
     expect(traced(workload, defaultSettings)).toEqual({ run, hash });
   });
 
-  test.each([
-    ["classic", "off"],
-    ["modern", "off"],
-    ["modern", "quota"],
-  ] as const)("every job is done in the end, %s with the gate %s", slow, (profile, startGate) => {
+  test.each(
+    fewerInCI([
+      ["classic", "off"],
+      ["modern", "off"],
+      ["modern", "quota"],
+    ] as const),
+  )("every job is done in the end, %s with the gate %s", slow, (profile, startGate) => {
     const run = simulate(workload, { ...defaultSettings, profile, startGate });
     expect(run.jobs.filter((job) => job.outcome !== "done")).toEqual([]);
   });

@@ -11,7 +11,7 @@ import {
 import { type Job, type Policy, simulate, type Workload } from "../../../src/sim/index.js";
 import { aConfig } from "../../../src/testing/a-config.js";
 import { dice, range } from "../../batch/support/cluster.js";
-import { slow, testMany } from "../../support/tiers.js";
+import { costly, fewerInCI, slow, testMany } from "../../support/tiers.js";
 import { aJob, aWorkload, minutes, promptly } from "./a-workload.js";
 
 const run = (workload: Workload, policy: Policy, settings = {}, observer = {}) =>
@@ -194,7 +194,7 @@ test("a policy may poll for 20 hours, and for longer while a job is still to com
   expect(jobs[1].endedAt).toBe(minutes(12_010));
 });
 
-test("a job may be suspended without progress for as long as another one runs", slow, () => {
+test("a job may be suspended without progress for as long as another one runs", costly, () => {
   const jobs = [
     aJob("starved", {}),
     aJob("other", { runsForMs: minutes(180), size: { vcore: 1 } }),
@@ -226,10 +226,12 @@ test("round robin ends once the only node has failed", slow, () => {
   for (const { reason } of jobs) expect(reason).toContain("stopped after 10000 calls");
 });
 
-test.each([
-  ["at once", inTurns(0)],
-  ["within their cost", inTurns(1000, 2000)],
-])("a policy that always suspends jobs %s is stopped", slow, (_, policy) => {
+test.each(
+  fewerInCI([
+    ["at once", inTurns(0)],
+    ["within their cost", inTurns(1000, 2000)],
+  ]),
+)("a policy that always suspends jobs %s is stopped", slow, (_, policy) => {
   expect(() => run(aWorkload([gang]), policy)).toThrow("10000 calls in which no job arrived, ran");
 });
 

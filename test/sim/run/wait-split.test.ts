@@ -7,7 +7,7 @@ import type { WaitSplit } from "../../../src/sim/run/run-record.js";
 import { simulate } from "../../../src/sim/run/simulate.js";
 import type { Job, NodePlan, Workload } from "../../../src/sim/workload.js";
 import { aConfig } from "../../../src/testing/a-config.js";
-import { slow } from "../../support/tiers.js";
+import { costly, slow } from "../../support/tiers.js";
 import { aJob, aWorkload, minutes, promptly } from "./a-workload.js";
 
 const batch = { ...promptly, profile: "batch" } as const;
@@ -181,7 +181,7 @@ test("the split equals the pending reasons, summed over time", slow, async () =>
   expect(seen.size).toBe(5);
 });
 
-test("a long backlog is sampled, and keeps its causes and its totals", slow, () => {
+test("a long backlog is sampled, and keeps its causes and its totals", costly, () => {
   // The quota lets one job run. The first 2,000 are there at once, and the others come later.
   const arrivalOf = (i: number) => Math.max(0, i - 2000) * 3;
   const tasks = Array.from({ length: 2400 }, (_, i) => task(`t${i}`, 2, arrivalOf(i), 1));

@@ -15,7 +15,7 @@ import {
   aRelease,
 } from "../../../../src/testing/index.js";
 import { countRows, countWork } from "../../../support/count-work.js";
-import { slow } from "../../../support/tiers.js";
+import { fewerInCI, slow } from "../../../support/tiers.js";
 import { configOf, profiles } from "../queue/world.js";
 
 /** Those who wait, so many of them. */
@@ -54,7 +54,7 @@ const worlds: readonly (readonly [string, StartOptions, typeof asks])[] = [
 ];
 
 describe.each(worlds)("L-03 asks that wait %s add no cost", (_, options, crowds) => {
-  test.each(crowds)("%s", slow, (_, crowd) => {
+  test.each(fewerInCI(crowds))("%s", slow, (_, crowd) => {
     expect(costsBeside(crowd(many), options)).toEqual(costsBeside(crowd(few), options));
   });
 });

@@ -4,7 +4,7 @@ import { checkInvariants } from "../../../../src/index.js";
 import { decodeConfig } from "../../../../src/protocol/config/index.js";
 import { aConfig } from "../../../../src/testing/a-config.js";
 import { blockIn, readPage, sectionNamed } from "../../../support/markdown.js";
-import { checkProperty, slow, slowSampled } from "../../../support/tiers.js";
+import { checkProperty, fewerInCI, slow, slowSampled } from "../../../support/tiers.js";
 import { hour, type Job, minute, SharedCluster } from "./shared-cluster.js";
 
 const [a, b, c] = [{ queue: "a" }, { queue: "b" }, { queue: "c" }];
@@ -170,14 +170,16 @@ describe("B-34 saturated queues weighted 3:2:1 get those GPU hours within 5 %", 
       .run(hours * hour);
   }
 
-  test.each([
-    ["tasks", "", 7, [1], false, 30],
-    ["tasks with limits and reclaim", reclaim, 7, [1], true, 30],
-    ["gangs with limits", "", 16, [2, 4], true, 60],
-    ["gangs with reclaim", reclaim, 16, [2, 4], false, 120],
-    ["gangs with past usage", "fairshare.halflife=7d", 16, [2, 4], false, 120],
-    ["gangs that fill the cluster", "", 2, [2], false, 200],
-  ])("%s", slow, (_, ...setUp) => {
+  test.each(
+    fewerInCI([
+      ["tasks", "", 7, [1], false, 30],
+      ["tasks with limits and reclaim", reclaim, 7, [1], true, 30],
+      ["gangs with limits", "", 16, [2, 4], true, 60],
+      ["gangs with reclaim", reclaim, 16, [2, 4], false, 120],
+      ["gangs with past usage", "fairshare.halflife=7d", 16, [2, 4], false, 120],
+      ["gangs that fill the cluster", "", 2, [2], false, 200],
+    ]),
+  )("%s", slow, (_, ...setUp) => {
     const { gpuHours } = saturate(...setUp);
     const sixth = (gpuHours.get("root") ?? 0) / 6;
     for (const [i, name] of ["c", "b", "a"].entries()) {

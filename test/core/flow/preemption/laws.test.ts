@@ -13,7 +13,7 @@ import {
   typesOf,
 } from "../../../../src/core/model/resources/resources.js";
 import type { SchedulerState } from "../../../../src/core/model/state.js";
-import { slow } from "../../../support/tiers.js";
+import { costly, slow } from "../../../support/tiers.js";
 import { type Crowd, crowded, planIn } from "./a-plan.js";
 
 const leaves = ["root.p.a", "root.p.b", "root.q.c", "root.q.d"] as const;
@@ -138,15 +138,19 @@ function isBelow(used: Resources, wanted: Resources, bound: Resources): boolean 
 }
 
 describe("laws of preemption", () => {
-  test("C-189 the ask fits once they are gone, and not while any of them stays", slow, async () => {
-    await holdsForPlans((plan) => {
-      const { victims } = plan;
-      expect(plan.fitsWithout(victims)).toBe(true);
-      for (const victim of victims) {
-        expect(plan.fitsWithout(victims.filter((other) => other !== victim))).toBe(false);
-      }
-    });
-  });
+  test(
+    "C-189 the ask fits once they are gone, and not while any of them stays",
+    costly,
+    async () => {
+      await holdsForPlans((plan) => {
+        const { victims } = plan;
+        expect(plan.fitsWithout(victims)).toBe(true);
+        for (const victim of victims) {
+          expect(plan.fitsWithout(victims.filter((other) => other !== victim))).toBe(false);
+        }
+      });
+    },
+  );
 
   test("C-150 C-161 no victim is in the preemptor's leaf or outranks it", slow, async () => {
     await holdsForPlans(({ rows, victims, leaf }) => {

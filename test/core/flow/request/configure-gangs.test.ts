@@ -11,7 +11,7 @@ import { hash } from "../../../../src/query/hash.js";
 import { aGang, aNode, anAsk, aPlaceholder, aRelease } from "../../../../src/testing/index.js";
 import { partitionIn, reloadWithoutChecksum, treeOf } from "../../../support/reload.js";
 import { renderEffect } from "../../../support/render-effect.js";
-import { slow, testMany } from "../../../support/tiers.js";
+import { fewerInCI, slow, testMany } from "../../../support/tiers.js";
 import { configOf, profiles } from "../queue/world.js";
 
 const open = treeOf("{name: a}, {name: b}");
@@ -100,23 +100,27 @@ const stories: readonly (readonly [string, readonly Call[], HostCallbacks])[] = 
 ];
 
 describe.each(profiles)("%s: Q-105, Q-106 the configuration in force once more", (profile) => {
-  testMany(stories)("Q-106 changes nothing at any moment of %s", slow, (_, calls, host) => {
-    const usual = playCalls(calls, profile, host);
-    const again = reloadWithoutChecksum(open);
-    for (const moment of calls) {
-      const before = calls.map((call) =>
-        call === moment ? { ...call, requests: [again, ...call.requests] } : call,
-      );
-      const after = calls.map((call) =>
-        call === moment ? { ...call, requests: [...call.requests, again, again] } : call,
-      );
-      for (const calls of [before, after]) {
-        const played = playCalls(calls, profile, host);
-        expect(played.lines).toEqual(usual.lines);
-        expect(hash(played.state)).toBe(hash(usual.state));
+  testMany(fewerInCI(stories))(
+    "Q-106 changes nothing at any moment of %s",
+    slow,
+    (_, calls, host) => {
+      const usual = playCalls(calls, profile, host);
+      const again = reloadWithoutChecksum(open);
+      for (const moment of calls) {
+        const before = calls.map((call) =>
+          call === moment ? { ...call, requests: [again, ...call.requests] } : call,
+        );
+        const after = calls.map((call) =>
+          call === moment ? { ...call, requests: [...call.requests, again, again] } : call,
+        );
+        for (const calls of [before, after]) {
+          const played = playCalls(calls, profile, host);
+          expect(played.lines).toEqual(usual.lines);
+          expect(hash(played.state)).toBe(hash(usual.state));
+        }
       }
-    }
-  });
+    },
+  );
 
   test("G-36, Q-106 the story with another node has a replacement that leads there", () => {
     const { state } = playCalls(life.slice(0, 5), profile, away);
