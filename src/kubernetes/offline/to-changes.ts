@@ -1,11 +1,11 @@
 import type { Change } from "../cache/change.js";
 import { findResource } from "../cache/resources.js";
 import { findController } from "../objects/parsing/object-meta.js";
+import { withDefaultRequests } from "../objects/pods/default-requests.js";
 import { type PodFacts, readPod } from "../objects/pods/read-pod.js";
 import { type Claim, readClaim, readStorageClass, readVolume } from "../objects/read-storage.js";
 import { withPodNames } from "./device-objects.js";
 import type { KubernetesObject } from "./read-objects.js";
-import { withDefaultRequests } from "./workloads/admission.js";
 import { findKnown } from "./workloads/workload.js";
 
 /** Whether the claim with the key `namespace/name` is assumed to be usable from every node. */

@@ -1,7 +1,7 @@
 import { writeAmounts } from "../../objects/declarations/write-gang.js";
 import { fieldKeys } from "../../objects/parsing/field-keys.js";
+import { withDefaultRequests } from "../../objects/pods/default-requests.js";
 import { podResourcesOf } from "../../objects/pods/pod-resources.js";
-import { withDefaultRequests } from "./admission.js";
 import { patch } from "./patch.js";
 import { declaringTaskGroups, findIntendedFormat, inPodGroup } from "./pod-groups.js";
 import { countText, parseField } from "./spec-schema.js";
