@@ -16,7 +16,7 @@ Find out how other queues, nodes or settings would affect your jobs:
 
 Find out why a job is pending, from files exported into the current folder:
   kubectl get nodes -o yaml > nodes.yaml
-  kubectl get pods --all-namespaces -o yaml > pods.yaml
+  kubectl get pods,jobs --all-namespaces -o yaml > pods.yaml
   kubectl get configmap yunikorn-configs --namespace NAME -o yaml > queues.yaml
   ganger explain                       list the pending applications
   ganger explain my-job                show the reason and what would help
@@ -150,7 +150,7 @@ function addSourceOptions(command: Command): void {
   command
     .optionsGroup("Cluster (exported files, a live cluster or a saved state):")
     .option("--nodes <file>", "output of kubectl get nodes -o yaml (default: nodes.yaml)")
-    .option("--pods <file>", "output of kubectl get pods -A -o yaml (default: pods.yaml)")
+    .option("--pods <file>", "output of kubectl get pods,jobs -A -o yaml (default: pods.yaml)")
     .option("--queues <file>", "a queues.yaml or its ConfigMap (default: queues.yaml)")
     .option("--scheduler-name <name>", "the pods' schedulerName; repeatable (default: detected)")
     .option("--shared-application-ids", "as for ganger kubernetes")

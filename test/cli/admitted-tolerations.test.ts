@@ -84,7 +84,9 @@ test.each([
 ])("a finished workload has the tolerations that %s got", (_, roles, cores, hours) => {
   const [startedAt, finishedAt] = ["2026-03-02T08:00:00Z", "2026-03-02T09:00:00Z"];
   const specs = { Master: podSpec({ cpu: "8" }), Worker: podSpec({ cpu: "4" }) };
-  const [Master, Worker] = Object.values(specs).map((spec) => ({ template: { spec } }));
+  // The wait of single pods shows which nodes they may use.
+  const metadata = { annotations: { "kai.scheduler/batch-min-member": "1" } };
+  const [Master, Worker] = Object.values(specs).map((spec) => ({ template: { metadata, spec } }));
   const owner = {
     apiVersion: "kubeflow.org/v1",
     kind: "PyTorchJob",

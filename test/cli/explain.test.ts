@@ -271,7 +271,7 @@ describe("missing or invalid files", () => {
     const pods = `--pods=${folder.file("none.yaml", text)}`;
     const { stdout } = ganger("explain", pods, ...files.filter((_, at) => at !== 1));
     expect(stdout).toBe(
-      "There are no pods. Export them with: kubectl get pods --all-namespaces -o yaml\n",
+      "There are no pods. Export them with: kubectl get pods,jobs --all-namespaces -o yaml\n",
     );
   });
 

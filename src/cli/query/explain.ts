@@ -16,6 +16,7 @@ import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
 import type { ExplainArguments } from "./arguments.js";
 import { contextOf, delaysBinding, listNamed, type QueryContext, statusesOf } from "./context.js";
 import { findStarts } from "./find-start.js";
+import { listNewGangs, renderImpliedNote, renderNewGangs } from "./implied-gangs.js";
 import {
   type Explained,
   renderExplained,
@@ -37,7 +38,15 @@ function answer(loaded: QueryContext, query: ExplainArguments, io: Io): number {
   const statuses = statusesOf(context);
   if (name === undefined) {
     const estimated = withStarts(context, statuses, query.runTime);
-    printResult(io, json, { applications: estimated }, overview(context, estimated, query.runTime));
+    const summary = overview(context, estimated, query.runTime);
+    const newGangs = context.cluster ? listNewGangs(context.cluster) : [];
+    const lines = [...renderNewGangs(newGangs), ...summary];
+    printResult(
+      io,
+      json,
+      { applications: estimated, ...(newGangs.length > 0 && { newGangs }) },
+      lines,
+    );
     return exitCodes.ok;
   }
   const matching = listNamed(context, statuses, name);
@@ -79,7 +88,13 @@ function explainAll(
     const isHidden = found?.obstacle === null && context.recorded?.reasons.has(applicationID);
     return { ...status, explanation: isHidden ? null : (found ?? null) };
   });
-  const lines = explained.map((one) => renderExplained(one, runTime));
+  const lines = explained.map((one) => {
+    const { applicationID, explanation } = one;
+    // Without an explanation, the line quotes the pods' pending reason, which has the note.
+    const note =
+      explanation && renderImpliedNote(context.cluster, applicationID, explanation.obstacle?.kind);
+    return renderExplained(one, runTime) + (note ?? "");
+  });
   printResult(io, json, { applications: explained }, lines);
   return exitCodes.ok;
 }
@@ -114,7 +129,7 @@ function overview(
   const pending = notRunning.filter(({ isSurplus }) => !isSurplus).length;
   const running = count(statuses.length - pending, "application");
   if (cluster?.pods.length === 0) {
-    return ["There are no pods. Export them with: kubectl get pods --all-namespaces -o yaml"];
+    return ["There are no pods. Export them with: kubectl get pods,jobs --all-namespaces -o yaml"];
   }
   if (cluster !== null && statuses.length === 0) {
     const names = schedulerNamesOf(cluster.shim.book.settings).join(" or ");

@@ -106,7 +106,7 @@ export function warnOfMissingDevices(objects: readonly KubernetesObject[]): read
       (!pods.some(({ spec }) => spec?.nodeName) &&
         (kinds.has("ResourceClaimTemplate") || kinds.has("ComputeDomain"))));
   if (pods.length === 0 || hasAll) return [];
-  const all = "pods,deviceclasses,resourceslices,resourceclaims,resourceclaimtemplates";
+  const all = "pods,jobs,deviceclasses,resourceslices,resourceclaims,resourceclaimtemplates";
   const command = `kubectl get ${all} --all-namespaces -o yaml`;
   return [
     "some pods have resource claims, but the export lacks objects for them; " +

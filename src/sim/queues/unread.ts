@@ -9,10 +9,10 @@ const ofSchedulers = /^(?:[\w.-]+\.)?(?:kueue\.x-k8s\.io|volcano\.sh|run\.ai|kai
 /** The keys that the readers of jobs apply. A test compares this list with their source. */
 const jobKeys = new RegExp(
   `^(?:${[
-    "kueue.x-k8s.io/(?:(?:local-)?queue-name|priority-class|podset(?:-group-name|-slice-size)?)",
+    "kueue.x-k8s.io/(?:(?:local-)?queue-name|priority-class|job-min-parallelism|podset(?:-group-name|-slice-size)?)",
     "kueue.x-k8s.io/pod-group-(?:name|total-count|fast-admission|pod-index)",
     "kueue.x-k8s.io/podset-(?:required|preferred|slice-required)-topology",
-    "scheduling.volcano.sh/(?:queue|group)-name",
+    "scheduling.volcano.sh/(?:queue-name|group-name|group-min-member)",
     "volcano.sh/(?:queue-name|job-name|task-spec|task-index|partition-id)",
     "volcano.sh/network-topology-(?:mode|highest-tier-allowed)",
     "kai.scheduler/(?:queue|subgroup-name|batch-min-member)",

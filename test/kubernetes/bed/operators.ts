@@ -34,17 +34,16 @@ const jobSet: WebhookOperator = {
 const leaderWorkerSet: WebhookOperator = {
   program: "lws",
   webhooks: "config/webhook",
-  configuration: {
-    apiVersion: "config.lws.x-k8s.io/v1alpha1",
-    gangSchedulingManagement: { schedulerProvider: "volcano" },
-  },
+  configuration: { apiVersion: "config.lws.x-k8s.io/v1alpha1" },
 };
 
 /**
  * Installs the CRDs of KubeRay, JobSet, LeaderWorkerSet and the PodGroups that they write, and
  * starts JobSet and LeaderWorkerSet. The bed needs `hasControllers`.
+ *
+ * @param declaresGangs  whether LeaderWorkerSet creates Volcano's PodGroups
  */
-export async function installOperators(bed: Bed): Promise<void> {
+export async function installOperators(bed: Bed, declaresGangs = true): Promise<void> {
   // Volcano's Go module has no CRDs.
   await create(bed, crd("scheduling.volcano.sh/v1beta1", "PodGroup", { status: {} }));
   for (const [goModule, folder] of Object.entries(crdFolders)) {
@@ -52,7 +51,9 @@ export async function installOperators(bed: Bed): Promise<void> {
   }
   await bed.kubectl("wait", "--for=condition=Established", "--timeout=3m", "crd", "--all");
   await startWithWebhooks(bed, jobSet);
-  await startWithWebhooks(bed, leaderWorkerSet);
+  const gangs = declaresGangs && { gangSchedulingManagement: { schedulerProvider: "volcano" } };
+  const configuration = { ...leaderWorkerSet.configuration, ...gangs };
+  await startWithWebhooks(bed, { ...leaderWorkerSet, configuration });
 }
 
 /**
@@ -76,12 +77,12 @@ export function startKubeRay(
   ]);
 }
 
-/** Installs and starts the MPI operator with `--gang-scheduling=ganger`, after `installOperators`. */
-export async function startMpiOperator(bed: Bed): Promise<void> {
+/** Installs and starts the MPI operator with this `--gang-scheduling`, after `installOperators`. */
+export async function startMpiOperator(bed: Bed, gangScheduling = "ganger"): Promise<void> {
   const sources = await getSources("mpi", "github.com/kubeflow/mpi-operator");
   await bed.kubectl("create", "-f", join(sources, "manifests/base/kubeflow.org_mpijobs.yaml"));
   await bed.kubectl("wait", "--for=condition=Established", "--timeout=3m", "crd", "--all");
-  const args = ["--gang-scheduling=ganger", "--lock-namespace=default"];
+  const args = [`--gang-scheduling=${gangScheduling}`, "--lock-namespace=default"];
   const child = await startIsolated(bed, "mpi-operator", args);
   const lease = "/apis/coordination.k8s.io/v1/namespaces/default/leases/mpi-operator";
   await waitFor(bed, "mpi-operator", child, async () => Boolean(await bed.api.get(lease)));

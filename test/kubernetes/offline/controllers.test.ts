@@ -189,8 +189,10 @@ test.each<[string, Json]>([
   ).toBe("aabb");
 });
 
-test("each Job of a JobSet is an application", () => {
-  expect(submit(jobSet({ replicatedJobs: [jobs("a", 2)] })).ids).toEqual([
+test("a JobSet is one application, and without host names each of its Jobs is", () => {
+  const replicatedJobs = [jobs("a", 2)];
+  expect(submit(jobSet({ replicatedJobs })).ids).toEqual(["default/JobSet/train"]);
+  expect(submit(jobSet({ replicatedJobs, network: { enableDNSHostnames: false } })).ids).toEqual([
     "default/Job/train-a-0",
     "default/Job/train-a-1",
   ]);
@@ -218,7 +220,7 @@ test.each<Json>([
     ],
   },
 ])("a TrainJob overrides an exported runtime with %j", (overrides) => {
-  expect(submit(trainJob(3, overrides), [...nodes("a1 b1 b2"), runtime(torch)]).nodes).toEqual([
+  expect(submit(trainJob(2, overrides), [...nodes("a1 b1 b2"), runtime(torch)]).nodes).toEqual([
     "b1",
     "b2",
   ]);

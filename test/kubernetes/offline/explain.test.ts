@@ -72,7 +72,7 @@ test("a known kind in the wrong case is rejected instead of skipped", () => {
 
 test("an export without its PodGroups says how to add them", () => {
   expect(explain(pod("x", inPodGroup("g"))).stderr).toContain(
-    "kubectl get pods,podgroups.scheduling.k8s.io --all-namespaces",
+    "kubectl get pods,jobs,podgroups.scheduling.k8s.io --all-namespaces",
   );
 });
 
@@ -80,7 +80,7 @@ test("the warnings on PodGroups and on claims do not replace each other's kinds"
   const resourceClaims = [{ name: "gpu", resourceClaimName: "gpu" }];
   const { stderr } = explain(pod("x", inPodGroup("g"), { spec: { resourceClaims } }));
   for (const kind of ["podgroups", "deviceclasses"])
-    expect(stderr).toContain(`add to its kinds, as in: kubectl get pods,${kind}`);
+    expect(stderr).toContain(`add to its kinds, as in: kubectl get pods,jobs,${kind}`);
 });
 
 test("PodGroups may be exported with the nodes, so that a field selector applies only to pods", () => {

@@ -21,7 +21,7 @@ const nearItself = merge(container(1), near({ "job-name": "train" }));
 
 test.each<[string, number, Json]>([
   ["a LeaderWorkerSet", 6, leaderWorkerSet(2, { size: 3 })],
-  ["leaders of which three fit", 7, leaderWorkerSet(4, { size: 2, leaderTemplate: template })],
+  ["groups of which three fit", 6, leaderWorkerSet(4, { size: 2, leaderTemplate: template })],
   ["Ray workers with two hosts", 3, ray({ replicas: 1, numOfHosts: 2 })],
   ["Ray workers scaled to zero", 1, ray({ minReplicas: 0 })],
   ["a Ray gang that is too large", 0, ray({ replicas: 3, minReplicas: 3 }, rayGang)],

@@ -67,7 +67,7 @@ test("a moved Job that relied on its old scheduler for a PodGroup warns of a par
   const owner = { metadata: { ownerReferences: [{ kind: "Job", name: "j", controller: true }] } };
   const moved = annotated({ "ganger/original-scheduler": "kai-scheduler" });
   const { warnings } = new ObjectCluster([...nodes("a1"), ...pods("p", 2, owner, moved)]);
-  expect(warnings).toEqual([expect.stringContaining("no longer name kai-scheduler")]);
+  expect(warnings).toEqual([expect.stringMatching(/started in part.*batch-min-member/)]);
 });
 
 test.each([

@@ -23,7 +23,7 @@ const groupLabel = labelled({ "scheduling.k8s.io/group-name": "train" });
 const pair = volcanoGroup({ minMember: 2 });
 const queue = labelled({ "kueue.x-k8s.io/queue-name": "prod" });
 const priority = labelled({ "kueue.x-k8s.io/priority-class": "high" });
-const minimum = annotated({ "scheduling.volcano.sh/group-min-member": "2" });
+const minimumOf = (value: string) => annotated({ "scheduling.volcano.sh/group-min-member": value });
 const spared = annotated({ [`${yunikorn}/allow-preemption`]: "false" });
 const forVolcano = { spec: { schedulerName: "volcano" } };
 const timeout = (name: string) =>
@@ -47,9 +47,8 @@ test.each<[RegExp, Json[]]>([
   [/priority-class .* without Kueue/, train({}, priority)],
   [/queue-name .*priority-class/, train(merge(queue, priority))],
   [/task-groups .* pod template/, train(make.inGang("train", 2))],
-  [/group-min-member .* PodGroup/, train(minimum)],
-  [/group-min-member .* no controller/, train(minimum, forVolcano)],
-  [/batch-min-member .* PodGroup/, train(annotated({ "kai.scheduler/batch-min-member": "2" }))],
+  [/group-min-member .* expected a number/, train(minimumOf("two"))],
+  [/group-min-member .* a number of pods/, train({}, minimumOf("two"))],
   [/max.cpu .*namespace.quota/, [olderQuota("cpu"), ...train({})]],
   [/max.memory .*namespace.quota/, [olderQuota("memory"), ...train({})]],
   [/allow-preemption .* PriorityClass before/, train({}, spared)],
@@ -124,7 +123,7 @@ test("no key that the scheduler reads or writes is unknown", () => {
 });
 
 test("there is no event if Volcano's controller groups the pods", () => {
-  const cluster = clusterOf(train(minimum, forVolcano, annotated(whole)))
+  const cluster = clusterOf(train(minimumOf("2"), forVolcano, annotated(whole)))
     .wait(3000)
     .add(pair);
   cluster.patch("Pod/p-0", inVolcano).patch("Pod/p-1", inVolcano).wait(60_000);

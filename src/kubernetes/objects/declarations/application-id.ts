@@ -11,14 +11,15 @@ export function scopeToNamespace(id: string, namespace: string): string {
 
 /** The application of a pod outside any PodGroup: as labelled, else its controller, else itself. */
 export function applicationIDOf(pod: ObjectMeta): string {
-  const given = givenID(pod);
+  const given = findGivenID(pod);
   if (given === null) return ownID(pod);
   return given.endsWith(uniqueSuffix)
     ? `${given.slice(0, -uniqueSuffix.length)}-${pod.uid}`
     : given;
 }
 
-function givenID(pod: ObjectMeta): string | null {
+/** The application ID that the labels or annotations of a pod give. */
+export function findGivenID(pod: ObjectMeta): string | null {
   return (
     findAnywhere(pod, fieldKeys.application) ??
     findText(pod.labels, fieldKeys.olderApplication) ??

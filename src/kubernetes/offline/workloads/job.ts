@@ -2,7 +2,14 @@ import * as z from "zod";
 import { patch } from "./patch.js";
 import { findIntendedFormat, inNativeGroup, inPodGroup, nativeScheduling } from "./pod-groups.js";
 import { count, countText, parseField, podTemplate, templateMetadata } from "./spec-schema.js";
-import { type Controller, labelled, type NewPod, replicate, type Workload } from "./workload.js";
+import {
+  type Controller,
+  labelled,
+  type NewPod,
+  replicate,
+  type Workload,
+  withOwner,
+} from "./workload.js";
 
 const jobSpec = z.object({
   parallelism: count.default(1),
@@ -47,5 +54,8 @@ export const expandJob: Controller = (job) => {
 /** One run of a CronJob. */
 export const expandCronJob: Controller = (cronJob) => {
   const { metadata, spec } = parseField(z.object({ jobTemplate }), cronJob.spec).jobTemplate;
-  return expandJob(patch({ ...cronJob, spec }, metadata, { name: cronJob.name }));
+  const { name } = cronJob;
+  cronJob.create(patch({ kind: "Job" }, { metadata: { ...metadata, name }, spec }));
+  const pods = expandJob(patch({ ...cronJob, spec }, metadata, { name }));
+  return pods.map((pod) => withOwner(pod, "Job", name));
 };

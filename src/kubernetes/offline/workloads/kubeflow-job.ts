@@ -1,11 +1,12 @@
 import * as z from "zod";
 import { ascending } from "../../../core/base/order.js";
+import { couplingVariables } from "../../objects/declarations/coupling.js";
 import { isLeader } from "../../objects/declarations/operators.js";
-import { amounts, text } from "../object-schema.js";
+import { amounts, flag, text } from "../object-schema.js";
 import { patch } from "./patch.js";
 import { findIntendedFormat, inPodGroup, minResourcesFor, volcanoQueueKey } from "./pod-groups.js";
 import { count, parseField, podTemplate } from "./spec-schema.js";
-import { type Controller, labelled, type NewPod, replicate } from "./workload.js";
+import { type Controller, labelled, type NewPod, replicate, withVariable } from "./workload.js";
 
 const prefix = "training.kubeflow.org/";
 
@@ -20,6 +21,8 @@ const schedulingPolicy = z
 
 const schema = z.looseObject({
   launcherCreationPolicy: text.optional(),
+  elasticPolicy: z.object({ minReplicas: count, maxReplicas: count }).partial().optional(),
+  enableDynamicWorker: flag.optional(),
   runPolicy: z.object({ schedulingPolicy }).partial().optional(),
 });
 
@@ -33,7 +36,9 @@ export function expandKubeflowJob(field: string): Controller {
   return (job) => {
     const spec = parseField(schema, job.spec);
     const types = Object.entries(parseField(replicaSpecs, spec[field], `spec.${field}`));
-    const pods = types.flatMap(([type, { replicas, template }]) => {
+    const variable = findVariable(job.kind, spec, types);
+    const pods = types.flatMap(([type, { replicas, template: given }]) => {
+      const template = variable ? withVariable(given, ...variable) : given;
       const role = type.toLowerCase();
       const isDeferred =
         role === "launcher" && spec.launcherCreationPolicy === "WaitForWorkersReady";
@@ -67,6 +72,35 @@ export function expandKubeflowJob(field: string): Controller {
     };
     return inPodGroup(job, format, { minMember, ...settings[format] }, pods);
   };
+}
+
+/** The variable by which the operator tells each pod of its peers, as far as the scheduler reads it. */
+function findVariable(
+  kind: string,
+  { elasticPolicy: elastic, enableDynamicWorker }: z.infer<typeof schema>,
+  types: readonly (readonly [type: string, { readonly replicas: number }])[],
+): readonly [name: string, value: string] | undefined {
+  const total = types.reduce((sum, [, { replicas }]) => sum + replicas, 0);
+  const { minReplicas: least, maxReplicas: most } = elastic ?? {};
+  switch (kind) {
+    case "PyTorchJob":
+      return [couplingVariables.torchNodes, `${least ?? most ?? total}:${most ?? least ?? total}`];
+    case "XGBoostJob":
+      return [couplingVariables.worldSize, `${total}`];
+    case "JAXJob":
+      return [couplingVariables.jaxProcesses, `${total}`];
+    case "TFJob": {
+      const roles = types
+        .filter(([, { replicas }]) => replicas > 0)
+        .map(([type]) => type.toLowerCase());
+      return [
+        couplingVariables.tensorFlow,
+        JSON.stringify({ [enableDynamicWorker ? "sparseCluster" : "cluster"]: roles }),
+      ];
+    }
+    default:
+      return undefined;
+  }
 }
 
 function launchersFirst(pods: readonly NewPod[]): readonly NewPod[] {

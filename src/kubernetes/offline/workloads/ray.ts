@@ -1,9 +1,10 @@
 import * as z from "zod";
+import { couplingVariables } from "../../objects/declarations/coupling.js";
 import { flag, text } from "../object-schema.js";
 import { patch } from "./patch.js";
 import { type RayGroup, scheduleRayGroups } from "./ray-gang.js";
 import { count, mapping, parseField, podTemplate } from "./spec-schema.js";
-import { type Controller, labelled, type NewPod, type Workload } from "./workload.js";
+import { type Controller, labelled, type NewPod, type Workload, withVariable } from "./workload.js";
 
 const workerGroup = z.object({
   groupName: text.optional(),
@@ -86,7 +87,12 @@ function podsOfCluster(
   });
   const resources = spec.autoscalerOptions?.resources ?? autoscalerResources;
   const containers = spec.enableInTreeAutoscaling ? [{ name: "autoscaler", resources }] : [];
-  const head = patch(spec.headGroupSpec.template, { spec: { containers } });
+  const creator = workload.kind === "RayCronJob" ? "RayJob" : workload.kind;
+  const head = withVariable(
+    patch(spec.headGroupSpec.template, { spec: { containers } }),
+    couplingVariables.rayTags,
+    `kuberay_crd=${creator}`,
+  );
   const workers = spec.workerGroupSpecs
     .filter(({ suspend }) => !suspend)
     .map(

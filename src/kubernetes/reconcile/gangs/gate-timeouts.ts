@@ -91,13 +91,13 @@ function isPending({ submission, hasStarted, members }: Application): boolean {
  * schedulers let a gang wait, and single pods would lose their topology request.
  */
 function hasTimeout(app: Application | undefined): boolean {
-  const declaration = app?.submission?.plan?.declaration;
+  const { declaration, gang, isTree } = app?.submission?.plan ?? {};
   if (app === undefined || declaration === undefined) return false;
   if ([declaration, ...declaration.taskGroups].some(({ topology }) => topology)) return false;
   const first = firstOf(app);
   const isKueue =
     app.id === groupApplicationID(first.namespace, first.taskGroupName ?? "", "kueue");
-  return !isKueue && first.podGroupFormat === undefined && !app.submission?.plan?.isTree;
+  return !isKueue && first.podGroupFormat === undefined && !isTree && !gang?.implied;
 }
 
 /**

@@ -1,13 +1,13 @@
 import { type ClusterBook, jobKeyOf, warnPod } from "../../cache/cluster-book.js";
 import { findFirst, type Pod } from "../../cache/entries.js";
 import { isPlaced } from "../../cache/pod-state.js";
+import { minimumKey } from "../../objects/declarations/coupling.js";
 import { operatorKeys } from "../../objects/declarations/operators.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
 
-// Many workloads become gangs only through another component: KAI's pod grouper, Volcano's
-// controller, Kueue, or a setting of their operator. Without it their pods look like single pods,
-// so ganger warns when such a workload has started in part.
+// A workload that is neither a declared nor an implied gang may still need all its pods, as many
+// RayClusters and Indexed Jobs do. So ganger warns when such a workload has started in part.
 
 const workloadKinds: readonly (readonly [label: string, kind: string])[] = [
   [operatorKeys.jobSet, "JobSet"],
@@ -19,17 +19,18 @@ const workloadKinds: readonly (readonly [label: string, kind: string])[] = [
 const gangSchedulers = ["kai-scheduler", "volcano", "scheduler-plugins-scheduler"];
 
 /**
- * Identifies the workload of a pod that is in no gang, but whose workload is usually meant as one.
+ * Identifies the workload of a pod that declares no gang, but whose workload is usually meant as one.
  */
 function findWorkload(book: ClusterBook, pod: PodFacts): string | undefined {
-  const { namespace, labels, controller, originalScheduler, schedulerName, flatQueueName } = pod;
-  if (pod.gang !== null || pod.taskGroupName !== null) return undefined;
+  const { namespace, labels, controller, originalScheduler, schedulerName, coupling } = pod;
+  const job = book.jobs.get(jobKeyOf(pod));
+  const isDeclared = pod.gang !== null || (pod.taskGroupName !== null && !coupling);
+  if (isDeclared || (coupling?.evidence ?? job?.evidence)?.minimum === 0) return undefined;
   for (const [label, kind] of workloadKinds)
     if (labels[label]) return `${kind} ${quote(`${namespace}/${labels[label]}`)}`;
   const isMeant =
-    flatQueueName !== undefined ||
-    gangSchedulers.includes(originalScheduler ?? schedulerName) ||
-    book.jobs.get(jobKeyOf(pod))?.kueueQueue !== undefined;
+    (job ? job.mayBeCoupled : pod.flatQueueName !== undefined) ||
+    gangSchedulers.includes(originalScheduler ?? schedulerName);
   const [kind, name] = isMeant ? (controller?.split("/") ?? []) : [];
   // The replicas of a service are independent.
   if (kind === undefined || /^(Replica|Daemon|Stateful)Set$/.test(kind)) return undefined;
@@ -52,9 +53,10 @@ export function indexWorkload(book: ClusterBook, pod: Pod, operation: "add" | "d
 export function warnOfPartialStarts(book: ClusterBook): void {
   const { pods, changed, warned } = book.workloads;
   for (const key of changed) {
+    const [first] = pods.get(key);
+    if (first === undefined) warned.delete(key);
+    if (warned.has(key) || first?.application?.submission?.plan) continue;
     const members = [...pods.get(key)];
-    if (members.length === 0) warned.delete(key);
-    if (warned.has(key)) continue;
     const pending = findFirst(
       { members: members.filter(({ inCore }) => inCore.as === "ask") },
       () => true,
@@ -63,26 +65,19 @@ export function warnOfPartialStarts(book: ClusterBook): void {
     warned.add(key);
     warnPod(book, pending, [
       `${key} has started in part, because its pods declare no gang.`,
-      causeOf(book, pending),
+      causeOf(pending),
     ]);
   }
   changed.clear();
 }
 
-function causeOf(book: ClusterBook, pod: PodFacts): string {
-  const { labels, schedulerName, originalScheduler = "" } = pod;
-  if (gangSchedulers.includes(originalScheduler))
-    return `Its pods no longer name ${originalScheduler}, so create it again with a PodGroup of its own.`;
-  if (schedulerName === "kai-scheduler" || "kai.scheduler/queue" in labels)
+function causeOf({ schedulerName }: PodFacts): string {
+  if (schedulerName === "kai-scheduler")
     return "KAI's pod grouper, which creates the PodGroup, does not seem to be running.";
-  if ("kueue.x-k8s.io/podset" in labels)
-    return "Kueue has admitted it by quota alone. Create it again with a PodGroup or task groups.";
-  if ("kueue.x-k8s.io/queue-name" in labels || book.jobs.get(jobKeyOf(pod))?.kueueQueue)
-    return "It names a Kueue queue, but Kueue does not seem to be running.";
   if (schedulerName === "volcano")
     return "Neither its operator nor Volcano's controller has created a PodGroup.";
   return (
-    "Create it again with a PodGroup or task groups, or with gang scheduling on in its operator. " +
-    "A queue label of Kueue or KAI on the workload has no effect unless they are running."
+    `If they need each other, state their number in the annotation ${minimumKey} of its pod ` +
+    'templates, and create it again. The value "1" turns this warning off.'
   );
 }
