@@ -206,6 +206,14 @@ describe("the check before a migration", () => {
     ]);
   });
 
+  test("lists none once the scheduler follows the rule", () => {
+    const bound = merge(
+      items.find(({ spec }) => spec.nodeName),
+      { metadata: { name: "b", annotations: { "ganger/minimum": "2" } } },
+    );
+    expect(check([...items, bound]).stdout).not.toContain("These workloads");
+  });
+
   test("asks for the Jobs if the export lacks them", () => {
     expect(check(items).stderr).not.toContain("pods,jobs");
     expect(check(items.filter(({ kind }) => kind === "Pod")).stderr).toContain(

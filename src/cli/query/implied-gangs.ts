@@ -8,7 +8,7 @@ import {
 import { pendingReasons } from "../../kubernetes/reconcile/reports/waiting-pods.js";
 import { quote } from "../../query/render-amount.js";
 
-/** A workload of another scheduler that would be a gang under ganger, although it declares none. */
+/** A workload that would be a gang under ganger, although it declares none. */
 export interface NewGang {
   readonly applicationID: string;
   readonly reason: string;
@@ -17,16 +17,23 @@ export interface NewGang {
 }
 
 /**
- * Lists the workloads that a migration turns into gangs, and first those that would never start.
+ * Lists the workloads that a migration or upgrade turns into gangs, and first those that would never start.
  * The running ones are submitted again for that, so the cluster cannot be used afterwards.
  */
 export function listNewGangs(cluster: OfflineCluster): readonly NewGang[] {
   const { shim, now } = cluster;
+  // A scheduler that has bound an implied gang already follows the rule.
+  const following = new Set(
+    cluster.pods.flatMap((pod) =>
+      pod.boundMinimum && pod.podGroup === null ? pod.schedulerName : [],
+    ),
+  );
   const listCandidates = (): Application[] =>
     [...shim.book.applications.values()].filter((app) =>
       findFirst(
         app,
-        ({ coupling, schedulerName }) => Boolean(coupling?.evidence) && schedulerName !== "ganger",
+        ({ coupling, schedulerName }) =>
+          Boolean(coupling?.evidence) && !following.has(schedulerName),
       ),
     );
   if (listCandidates().length === 0) return [];

@@ -145,6 +145,53 @@ describe("two teams take turns on nodes that fit only one of their", () => {
     },
   );
 
+  test.each(["Jobs with a headless Service", "Jobs for Kueue", "JobSets of equal Jobs"])(
+    "%s, whose pods are seen first",
+    (kind) =>
+      SimulatedCluster.run(5, async (cluster) => {
+        cluster.submit("web", "server");
+        const options = { isHidden: true, paceMs: 100 };
+        const both = ["vision", "speech"].map(
+          (team) => new Workload(cluster, team, coupledKinds[kind](team, 3), options),
+        );
+        await cluster.wait(500);
+        options.isHidden = false;
+        for (const each of both) each.sync();
+        await cluster.wait(10_000);
+        expect(both.map(({ gpus }) => gpus).sort()).toEqual([0, 24]);
+        expect(cluster.messages.join()).not.toContain("in part");
+      }),
+  );
+
+  test.each<[string, Create]>([
+    [
+      "RayJobs whose workers come late",
+      (name) => {
+        const [{ parts }, dueAt] = [ray("RayJob", name, 3), Date.now() + 5000];
+        return { parts: [parts[0], { ...parts[1], allowed: () => (Date.now() < dueAt ? 0 : 3) }] };
+      },
+    ],
+    [
+      "JobSets whose later Jobs appear one by one",
+      (name) =>
+        jobSet(name, {
+          driver: { gpus: 0 },
+          a: { after: "Ready" },
+          b: { size: 2, after: "Ready" },
+        }),
+    ],
+  ])("%s", (_, create) =>
+    SimulatedCluster.run(4, async (cluster) => {
+      const both = ["vision", "speech"].map(
+        (team) => new Workload(cluster, team, create(team), { paceMs: 300 }),
+      );
+      await cluster.wait(6000);
+      for (const each of both) each.sync();
+      await cluster.wait(minute);
+      expect(both.map(({ gpus }) => gpus).sort()).toEqual([0, 24]);
+    }),
+  );
+
   test("but Jobs without evidence deadlock, with a warning that names the annotation", () =>
     SimulatedCluster.run(4, async (cluster) => {
       await fill(cluster, 4);
@@ -253,6 +300,14 @@ describe("on two nodes, a workload of four", () => {
     }),
   );
 
+  test("is told of the annotation if services are in its way", () =>
+    SimulatedCluster.run(4, async (cluster) => {
+      new Workload(cluster, "web", service("web", 2));
+      const train = new Workload(cluster, "lab", mpiJob("train", 4));
+      await cluster.wait(hour);
+      expect(train.reason).toContain(minimumKey);
+    }));
+
   test("starts nothing while its pods are created slowly", async () => {
     for (const [, create] of kinds)
       expect(await gpusAfter(minute, 12, create("train", 13), { paceMs: 1500 })).toBe(0);
@@ -345,6 +400,28 @@ describe("an implied gang starts", () => {
       32,
       jobSet("train", { slice: { replicas: 2, size: 2, pod: exclusive, allowed: firstAlone } }),
     ],
+    [
+      "its later Jobs with exclusive-topology",
+      20_000,
+      24,
+      jobSet("train", {
+        driver: { gpus: 0 },
+        slice: {
+          size: 3,
+          pod: exclusive,
+          allowed: (set) => (set.running(set.parts[0]) ? firstAlone(set) : 0),
+        },
+      }),
+    ],
+    [
+      "the later pods that a ResourceQuota admits",
+      80_000,
+      16,
+      jobSet("train", {
+        driver: { gpus: 0 },
+        node: { size: 3, allowed: (set) => 2 * set.running(set.parts[0]) },
+      }),
+    ],
     ["with a launcher that waits", 10_000, 32, mpiJob("train", 3, { waits: true, gpus: 8 })],
   ])("%s", async (_, ms, gpus, shape, options) => {
     expect(await gpusAfter(ms, 4, shape, options)).toBe(gpus);
@@ -388,7 +465,21 @@ describe("an implied gang starts", () => {
 });
 
 describe("a running implied gang", () => {
-  test.each(kinds.filter(([kind]) => !/equal|Ray/.test(kind)))(
+  test("holds nothing for workers that name another scheduler", () =>
+    SimulatedCluster.run(3, async (cluster) => {
+      const worker = { pod: { spec: { schedulerName: "default-scheduler" } } };
+      const serve = new Workload(
+        cluster,
+        "lab",
+        leaderWorkerSet("serve", 3, { startup: "LeaderReady", worker }),
+      );
+      await cluster.wait(2 * minute);
+      const other = new Workload(cluster, "other", job("other", 2));
+      await cluster.wait(minute);
+      expect([serve.gpus, other.gpus]).toEqual([8, 16]);
+    }));
+
+  test.each(kinds.filter(([kind]) => !/Ray/.test(kind)))(
     "is preempted whole, and returns: %s",
     (_, create) =>
       SimulatedCluster.run(3, async (cluster) => {

@@ -333,6 +333,7 @@ export function leaderWorkerSet(
   const limits = { cpu: "1", [gpu]: worker?.gpus ?? 8 };
   const workerTemplate = merge(
     { spec: { containers: [{ resources: { limits } }] } },
+    { spec: { schedulerName: "ganger" } },
     worker?.pod ?? {},
   );
   const startupPolicy = startup === "LeaderReady" ? startup : "LeaderCreated";

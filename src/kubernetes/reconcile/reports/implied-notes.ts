@@ -10,11 +10,13 @@ export function findImplication(book: ClusterBook, app: Application): Implicatio
 }
 
 /**
- * Returns a function that gives the clauses to add to a pending reason of an application. There are
- * none unless it is an implied gang whose pending pods must start together.
+ * Returns a function that gives the clauses to add to a pending reason of some kind. There are none
+ * unless the application is an implied gang whose pending pods must start together.
  */
 export function impliedNotesOf(book: ClusterBook, app: Application): (kind?: string) => string[] {
   const startsTogether = !app.hasStarted || app.submission?.plan?.declaration.growsTogether;
   const implied = app.isGang && startsTogether && findImplication(book, app);
-  return (kind) => (implied ? [implied.note, ...(kind === "never" ? [implied.remedy] : [])] : []);
+  const isStuck = (kind?: string): boolean =>
+    kind === "never" || Boolean(book.behindServices.get(app.id));
+  return (kind) => (implied ? [implied.note, ...(isStuck(kind) ? [implied.remedy] : [])] : []);
 }

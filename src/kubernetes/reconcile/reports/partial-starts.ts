@@ -25,7 +25,7 @@ function findWorkload(book: ClusterBook, pod: PodFacts): string | undefined {
   const { namespace, labels, controller, originalScheduler, schedulerName, coupling } = pod;
   const job = book.jobs.get(jobKeyOf(pod));
   const isDeclared = pod.gang !== null || (pod.taskGroupName !== null && !coupling);
-  if (isDeclared || (coupling?.evidence ?? job?.evidence)?.minimum === 0) return undefined;
+  if (isDeclared || coupling?.evidence?.isStated || job?.evidence?.minimum === 0) return undefined;
   for (const [label, kind] of workloadKinds)
     if (labels[label]) return `${kind} ${quote(`${namespace}/${labels[label]}`)}`;
   const isMeant =
@@ -58,7 +58,11 @@ export function warnOfPartialStarts(book: ClusterBook): void {
     if (warned.has(key) || first?.application?.submission?.plan) continue;
     const members = [...pods.get(key)];
     const pending = findFirst(
-      { members: members.filter(({ inCore }) => inCore.as === "ask") },
+      {
+        members: members.filter(
+          (pod) => pod.inCore.as === "ask" && !pod.application?.submission?.plan,
+        ),
+      },
       () => true,
     );
     if (pending === undefined || !members.some((pod) => isPlaced(book, pod))) continue;
