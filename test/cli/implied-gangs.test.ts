@@ -141,6 +141,11 @@ test.each([
   expect(countPlaced(job)).toBeGreaterThanOrEqual(2);
 });
 
+test("a simulation names the annotation if an implied gang can never fit", () => {
+  const jobs = save("jobs.json", [gangs["JobSet"](3, {})]);
+  expect(ganger("simulate", jobs, twoNodes(), "--run-time=1h").stderr).toContain(minimumKey);
+});
+
 test("the stages of a JobSet need not fit at the same time", () => {
   const stage = (name: string, after?: string) => ({
     name,
