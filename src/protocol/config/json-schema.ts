@@ -84,6 +84,7 @@ const properties = z
     "submit.namespaces": text.describe(
       "The namespaces that may use the queue, separated by commas; $own: its own; *: all.",
     ),
+    "submit.localqueues": text.describe("On a leaf: its LocalQueues, such as ml/main, lab/main."),
     "fairshare.weight": text.describe("A positive number, relative to siblings. Default: 1."),
     "fairshare.reclaim": text.describe("On a parent: enabled or disabled (default)."),
     "fairshare.halflife": text.describe("On a parent: a duration such as 168h; 0: no history."),

@@ -80,6 +80,11 @@ export interface BatchSettings {
    */
   readonly submitNamespaces?: readonly string[];
   /**
+   * `submit.localqueues`: the LocalQueues that lead to this leaf, as `namespace/name`. Only shims
+   * read it. Default: none.
+   */
+  readonly localQueues?: readonly string[];
+  /**
    * `fairshare.weight`: its part of the capacity beyond guarantees, relative to the weights of its
    * siblings. Default: 1.
    */

@@ -86,6 +86,7 @@ test("Q-41 only YuniKorn's nine properties and the batch properties are known", 
     "preemption.neverpreempt",
     "preemption.maxgraceperiod",
     "preemption.lostworkbudget",
+    "submit.localqueues",
     "submit.namespaces",
   ];
   expect([...propertyNames].sort()).toEqual([...Object.keys(fields), ...batch].sort());

@@ -16,7 +16,8 @@ export function leafKeyOf({ app, total }: Demand, now: Millis): string {
   const { queue: leaf } = app;
   const { parent, allocated, reclaiming, guaranteed } = leaf;
   // Every setting counts, including any that is added later, except who may submit to the leaf.
-  const { path, name, submitAcl, adminAcl, submitNamespaces, ...settings } = leaf.settings;
+  const { path, name, submitAcl, adminAcl, submitNamespaces, localQueues, ...settings } =
+    leaf.settings;
   if (guaranteed !== null || !isEmpty(allocated) || !isEmpty(reclaiming)) return path;
   // A fair part is at most what its queue wants, which matters only if that is less than the
   // demand.
