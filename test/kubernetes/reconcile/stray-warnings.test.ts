@@ -41,7 +41,7 @@ test.each<[RegExp, Json[]]>([
     /PodGroup .* needs a gang/,
     [merge(volcanoGroup({}), annotated(whole)), ...train({}, inVolcano)],
   ],
-  [/queue-name .* labels of its pod template/, train(queue)],
+  [/queue-name .* submit.localqueues.* labels of its pod template/, train(queue)],
   [/kai.scheduler.queue .* pod template/, train(labelled({ "kai.scheduler/queue": "prod" }))],
   [/priority-class .* spec.priorityClassName/, train(priority)],
   [/priority-class .* without Kueue/, train({}, priority)],
