@@ -100,9 +100,8 @@ test.each([
   ["the label of its Job", ownedBy("Job", "train")],
 ])("a pod reaches the ClusterQueue of its LocalQueue by %s", async (_, inLocal) => {
   const work = [...twoPods(inLocal), merge(lastingJob("train", 2), inTeam)];
-  const { stdout, stderr } = await live([...nodes("a1 a2"), ...work, ...kueueSite], ["explain"]);
+  const { stdout } = await live([...nodes("a1 a2"), ...work, ...kueueSite], ["explain"]);
   expect(stdout).toMatch(/queue root.lab.* 8 of 8/);
-  expect(stderr).toContain("without Kueue, pods must name their ClusterQueue");
   const options = exported({ nodes: nodes("a1 a2"), pods: work, queues: kueueSite });
   expect(stdout).toBe((await gangerLater("explain", ...options)).stdout);
 });
@@ -138,9 +137,12 @@ test(
   },
 );
 
-test("a pod of Kueue whose LocalQueue is unknown is named", async () => {
-  const { stderr } = await live([node("a1"), pod("p", admitted), ...kueueSite], ["explain"]);
-  expect(stderr).toMatch(/Pod "p": .* counts against no ClusterQueue/);
+test("a pod that names no LocalQueue counts against the ClusterQueue of its namespace", async () => {
+  const { stdout } = await live(
+    [...nodes("a1 a2"), ...twoPods(admitted), ...kueueSite],
+    ["explain"],
+  );
+  expect(stdout).toMatch(/queue root.lab.* 8 of 8/);
 });
 
 test.each([
