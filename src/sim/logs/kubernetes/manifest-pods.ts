@@ -3,6 +3,7 @@
 
 import { optional } from "../../../core/base/optional.js";
 import type { Change } from "../../../kubernetes/cache/change.js";
+import { admittedQueueKey } from "../../../kubernetes/objects/declarations/kueue.js";
 import { findController } from "../../../kubernetes/objects/parsing/object-meta.js";
 import type { Report } from "../../../kubernetes/objects/parsing/read-amounts.js";
 import type { PodFacts } from "../../../kubernetes/objects/pods/read-pod.js";
@@ -134,7 +135,6 @@ export class ManifestPods {
     const { kind, metadata = {} } = object;
     const { runTime } = this.options;
     const isJob = kind === "Job" || kind === "JobSet";
-    const queueTag = optional(kueueQueueKey, metadata.labels?.[kueueQueueKey] || undefined);
     for (const [index, { uid, labels }] of pods.entries()) {
       const jobName = labels[replicatedJobKey];
       // Without recorded times, the pods of a Job can differ in how many completions they run.
@@ -146,6 +146,8 @@ export class ManifestPods {
       if (share) this.shares.set(uid, share);
       const className =
         metadata.labels?.[priorityClassKey] || labels[priorityClassKey] || undefined;
+      const queue = labels[admittedQueueKey] || metadata.labels?.[kueueQueueKey] || undefined;
+      const queueTag = optional(kueueQueueKey, queue);
       this.kueueTags.set(uid, { ...queueTag, ...optional(priorityClassKey, className) });
     }
     return undefined;
@@ -171,7 +173,7 @@ function findUnsupported({ unsupported, devices }: PodFacts): string | null {
  * Matches the offline cluster's warnings that Kueue's queues are not applied. They are meant for
  * dry runs, and are dropped here, because a simulation does apply those queues.
  */
-const aboutAdmission = /Kueue admits it|kueue\.x-k8s\.io\/queue-name is ignored/;
+const aboutAdmission = /Kueue admits it|resumed, by Kueue|kueue\.x-k8s\.io\/queue-name is ignored/;
 
 /** Leaves out the objects whose controller is in the list too, so that no pod counts twice. */
 function withoutDependents(objects: readonly KubernetesObject[]): readonly KubernetesObject[] {
