@@ -93,14 +93,14 @@ need_postgres() { compgen -G "/usr/lib/postgresql/*/bin/initdb" > /dev/null || n
 step_machines() {
   need_postgres
   need redis-server
+  need jq
+  has pgbouncer || has /usr/sbin/pgbouncer || from_apt pgbouncer || lacks PgBouncer
   if [ -z "$full" ]; then
-    npm run test:machines -- machines/{bullmq,command,endpoint,failures,postgres-store,stopping,tls}.test
+    npm run test:machines -- machines/{bullmq,command,endpoint,failures,installation,postgres-store,rejected-queues,released-stores,shell,stopping,tls}.test
     return
   fi
   need make
-  need jq
   need tmux
-  has pgbouncer || has /usr/sbin/pgbouncer || from_apt pgbouncer || lacks PgBouncer
   ALL_PAIRS=yes npm run test:machines
 }
 
@@ -131,7 +131,7 @@ basic_live_tests=(live/{trial,user-info,preempted-jobs,queue-handover}.test)
 # Two files at a time, each on its own cluster, because they spend much of their time waiting.
 step_kubernetes() {
   local subset=()
-  [ -n "$full" ] || subset=(--tagsFilter '!native' "${basic_live_tests[@]}" live/scheduling.test)
+  [ -n "$full" ] || subset=(--tagsFilter '!native' "${basic_live_tests[@]}" live/{scheduling,unedited-jobs}.test)
   export GANGER_BED_BIN=$work/cluster/bin
   need_cluster && npm run test:kubernetes -- --tagsFilter '!operators' --maxWorkers 2 "${subset[@]}"
 }

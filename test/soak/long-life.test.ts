@@ -18,7 +18,7 @@ function usualSize(life: ClusterLife, from: number, to: number): number {
   return sizes.reduce((sum, size) => sum + size) / moments;
 }
 
-test.each(fewerInCI(allProfiles))(
+test.each(fewerInCI(allProfiles.toReversed()))(
   "S-64 %s: a state and its index do not grow with what has been",
   slow,
   (profile) => {

@@ -41,7 +41,7 @@ function saying(change: (request: Request) => Request): OpenHost {
 }
 
 describe("a host that does all", () => {
-  test.each(fewerInCI(["classic", "modern", "batch"] as const))(
+  test.each(fewerInCI(["batch", "classic", "modern"] as const))(
     "has no findings (%s)",
     slow,
     async (profile) => {
