@@ -8,6 +8,8 @@ export const atMost = Object.freeze({
   queueName: 4096,
   /** Length of the value of a tag or attribute, and of a message. */
   text: 65_536,
+  /** Length of a queue property's value, which may list thousands of namespaces. */
+  property: 1_048_576,
   /** Resource types in one amount. */
   types: 64,
   /** Tags or attributes of one object. */

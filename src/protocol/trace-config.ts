@@ -43,7 +43,7 @@ const count = z.number().refine((number) => Number.isInteger(number) && number >
  * @param maxLength  of each text; a snapshot has no limit, because `createState` has none
  */
 export function textSettings(maxLength: number) {
-  const properties = texts(atMost.requests, maxLength, maxLength);
+  const properties = texts(atMost.requests, maxLength, Math.max(maxLength, atMost.property));
   const names = list(text(maxLength), atMost.requests);
   const template = strict({
     maxApplications: count,

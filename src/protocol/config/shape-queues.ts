@@ -1,3 +1,4 @@
+import { atMost } from "../at-most.js";
 import type { PropertiesDraft, QueueDraft, TemplateDraft, TextDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 import { keys } from "./keys.js";
@@ -52,7 +53,7 @@ function propertiesOf(located: Located | undefined, report: Report): PropertiesD
   const properties = new Map<string, TextDraft>();
   if (!isGiven(located)) return properties;
   for (const [key, value] of anyFieldsOf(located, report)) {
-    properties.set(key, placedTextOf(value, value.place, report));
+    properties.set(key, { text: textOf(value, report, atMost.property), place: value.place });
   }
   return properties;
 }

@@ -239,7 +239,7 @@ test("strings too long for a trace are rejected, and accepted ones can be replay
   const property = (name: string, value: string) =>
     partitionWith(`queues: [{name: a, properties: {${name}: ${value}}}]`);
   const sources: readonly (readonly [string, number, (text: string) => string])[] = [
-    ["value", most, (text) => property("x", text)],
+    ["value", atMost.property, (text) => property("x", text)],
     ["key", most, (text) => property(text, "x")],
     ["access list", most, (text) => partitionWith(`queues: [{name: a, submitacl: ${text}}]`)],
     ["user", most, (text) => partitionWith(`queues: [], limits: [{${limitOf(text)}}]`)],
