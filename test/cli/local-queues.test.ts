@@ -128,6 +128,31 @@ test("the label of a JobSet counts in dry runs and simulations", () => {
   }
 });
 
+test("a simulation with the printed file does not miss Kueue's quotas", () => {
+  const job = merge(lastingJob("train", 1), inLocalQueue("urgent"), inNamespace("robots"));
+  expect(simulated([job], write(print(site))).warnings).not.toContain("quotas are not applied");
+});
+
+test("what-if submits a job to the LocalQueues of the new file", () => {
+  const job = merge(lastingJob("train", 2), inLocalQueue("user-queue"), inNamespace("speech"));
+  const before = write(print(site.filter(({ kind }) => kind === "ClusterQueue")));
+  const { stdout, stderr } = ganger(
+    ...["what-if", "--nodes", listOf(nodes("a1 a2")), "--pods", listOf([]), "--queues", before],
+    ...["--new-queues", write(print(site)), "--job", listOf([job])],
+  );
+  expect(stdout).toContain("root.speech-cq");
+  expect(stderr).not.toContain("is ignored");
+});
+
+test.each([
+  ["robots", true],
+  ["vision", false],
+])("an admitted pod in %s without its Job gets a warning: %s", (namespace, isWarned) => {
+  const admitted = labelled({ "kueue.x-k8s.io/podset": "main" });
+  const member = pod("train-0", ofJob("train"), admitted, inNamespace(namespace));
+  expect(explain(listOf(site), [member]).stderr.includes("wrong ClusterQueue")).toBe(isWarned);
+});
+
 describe("the scheduler", () => {
   const sweep = (namespace: string, name: string, ...ofPods: Json[]): Json[] =>
     [
@@ -177,7 +202,7 @@ describe("the scheduler", () => {
 });
 
 test("the printed file is valid, also with thousands of namespaces in a queue", () => {
-  const many = Array.from({ length: 3000 }, (_, i) => localQueue(`team-${i}/main`, "fast"));
+  const many = Array.from({ length: 9000 }, (_, i) => localQueue(`team-${i}/main`, "fast"));
   for (const objects of [site, [...site, ...many]])
     expect(ganger("validate", "--strict", write(print(objects))).code).toBe(0);
 });
