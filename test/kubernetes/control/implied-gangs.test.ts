@@ -465,6 +465,19 @@ describe("an implied gang starts", () => {
 });
 
 describe("a running implied gang", () => {
+  test("holds the places of workers that get their scheduler from a webhook", () =>
+    SimulatedCluster.run(3, async (cluster) => {
+      const shape = leaderWorkerSet("serve", 3, { startup: "LeaderReady" });
+      const templates = shape.objects[0].spec.leaderWorkerTemplate;
+      for (const { spec } of [templates.leaderTemplate, templates.workerTemplate])
+        delete spec.schedulerName;
+      const other = new Workload(cluster, "other", job("other", 2));
+      await cluster.wait(minute);
+      const serve = new Workload(cluster, "lab", shape);
+      await cluster.wait(2 * minute);
+      expect([serve.gpus, other.gpus]).toEqual([0, 16]);
+    }));
+
   test("holds nothing for workers that name another scheduler", () =>
     SimulatedCluster.run(3, async (cluster) => {
       const worker = { pod: { spec: { schedulerName: "default-scheduler" } } };

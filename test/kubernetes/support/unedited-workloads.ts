@@ -337,7 +337,8 @@ export function leaderWorkerSet(
     worker?.pod ?? {},
   );
   const startupPolicy = startup === "LeaderReady" ? startup : "LeaderCreated";
-  const spec = { startupPolicy, leaderWorkerTemplate: { size, workerTemplate } };
+  const leaderTemplate = { spec: { schedulerName: "ganger" } };
+  const spec = { startupPolicy, leaderWorkerTemplate: { size, leaderTemplate, workerTemplate } };
   return {
     restartsWhole: true,
     objects: [object("leaderworkerset.x-k8s.io/v1", "LeaderWorkerSet", set, exclusive, { spec })],
