@@ -96,7 +96,7 @@ step_machines() {
   need jq
   has pgbouncer || has /usr/sbin/pgbouncer || from_apt pgbouncer || lacks PgBouncer
   if [ -z "$full" ]; then
-    npm run test:machines -- machines/{bullmq,command,endpoint,failures,installation,postgres-store,rejected-queues,released-stores,shell,stopping,tls}.test
+    npm run test:machines -- machines/{bullmq,command,endpoint,failures,installation,postgres-store,rejected-queues,released-stores,shell,stopping,sweeps,tls}.test
     return
   fi
   need make
@@ -131,7 +131,7 @@ basic_live_tests=(live/{trial,user-info,preempted-jobs,queue-handover}.test)
 # Two files at a time, each on its own cluster, because they spend much of their time waiting.
 step_kubernetes() {
   local subset=()
-  [ -n "$full" ] || subset=(--tagsFilter '!native' "${basic_live_tests[@]}" live/{scheduling,unedited-jobs}.test)
+  [ -n "$full" ] || subset=(--tagsFilter '!native' "${basic_live_tests[@]}" live/{scheduling,service-account,unedited-jobs}.test)
   export GANGER_BED_BIN=$work/cluster/bin
   need_cluster && npm run test:kubernetes -- --tagsFilter '!operators' --maxWorkers 2 "${subset[@]}"
 }
