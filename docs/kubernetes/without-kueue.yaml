@@ -15,7 +15,16 @@ spec:
       matchExpressions: [{ key: without-kueue, operator: In, values: ["true", all] }]
     resourceRules:
       - operations: [CREATE]
-        apiGroups: [batch, apps, jobset.x-k8s.io, leaderworkerset.x-k8s.io, kubeflow.org, trainer.kubeflow.org, ray.io]
+        apiGroups:
+          [
+            batch,
+            apps,
+            jobset.x-k8s.io,
+            leaderworkerset.x-k8s.io,
+            kubeflow.org,
+            trainer.kubeflow.org,
+            ray.io,
+          ]
         apiVersions: ["*"]
         resources:
           - jobs
