@@ -69,7 +69,7 @@ test.each(propertyNames)("Q-105 the property %s can be read back from the state"
     if (!decoded.ok) throw new Error(JSON.stringify(decoded.issues));
     return createState({ config: decoded.config, profile: "batch" });
   };
-  const states = "enabled disabled fair due fence newer guaranteed always 3 7m 5%"
+  const states = "enabled disabled fair due fence newer guaranteed always 3 7m 5% ml/main"
     .split(" ")
     .filter((value) => fallbackOf(name, value) === undefined)
     .map((value) => stateWith({ [name]: value }))
