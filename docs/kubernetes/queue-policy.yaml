@@ -36,6 +36,7 @@ spec:
          'scheduling.x-k8s.io/pod-group', 'pod-group-name', 'kai.scheduler/queue',
          'kueue.x-k8s.io/pod-group-name', 'kueue.x-k8s.io/queue-name',
          'kueue.x-k8s.io/pod-group-fast-admission', 'leaderworkerset.sigs.k8s.io/exclusive-topology',
+         'leaderworkerset.sigs.k8s.io/name', 'training.kubeflow.org/job-name', 'ray.io/cluster',
          'ganger/requested-queue', 'ganger/application', 'ganger/minimum',
          'kubernetes.io/config.mirror'].all(key,
           object.metadata.?labels[?key].orValue('') == oldObject.metadata.?labels[?key].orValue('') &&
