@@ -164,11 +164,14 @@ describe("a gang whose PodGroup nothing creates gives a warning", () => {
     await cluster.start();
     await cluster.untilWarned(/^Misunderstood: .*KAI/);
   });
+});
 
-  test("a JobSet for Kueue", async () => {
-    const set = merge(plainJobSet(), labelled({ "kueue.x-k8s.io/queue-name": "lab" }));
-    await cluster.add(...smallNodes("a1 a2 a3"), set);
-    await cluster.start();
-    await cluster.untilWarned(/^Misunderstood: .*Kueue/);
-  });
+test("a JobSet for Kueue does not start in part", async () => {
+  const set = merge(plainJobSet(), labelled({ "kueue.x-k8s.io/queue-name": "lab" }));
+  await cluster.add(...smallNodes("a1 a2 a3"), set);
+  await cluster.start();
+  await until(async () =>
+    expect(JSON.stringify(await cluster.pods("train"))).toContain("it is a gang of 4 pods"),
+  );
+  expect(await cluster.nodesOf("train")).toEqual([]);
 });
