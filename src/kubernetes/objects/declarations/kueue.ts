@@ -6,6 +6,9 @@ import { type Gang, maxMembers, type Topology, unsizedGroup } from "./gang.js";
 /** The label that numbers the Jobs which a JobSet creates from one template. */
 export const jobIndexKey = "jobset.sigs.k8s.io/job-index";
 
+/** The label that names a Kueue queue. */
+export const kueueQueueKey = "kueue.x-k8s.io/queue-name";
+
 /** The label with the LocalQueue that newer versions of Kueue add to all pods that they admit. */
 export const admittedQueueKey = "kueue.x-k8s.io/local-queue-name";
 

@@ -1,7 +1,7 @@
 import * as z from "zod";
+import { kueueQueueKey } from "../../objects/declarations/kueue.js";
 import { claimTemplates, mountingClaims } from "./claims.js";
 import { patch } from "./patch.js";
-import { kueueQueueKey } from "./pod-groups.js";
 import { count, parseField, podTemplate } from "./spec-schema.js";
 import { type Controller, labelled, replicate } from "./workload.js";
 

@@ -1,15 +1,10 @@
 import * as z from "zod";
+import { kueueQueueKey } from "../../objects/declarations/kueue.js";
 import { text } from "../object-schema.js";
 import { claimTemplates, mountingClaims } from "./claims.js";
 import { withExclusiveTopology } from "./exclusive-topology.js";
 import { patch } from "./patch.js";
-import {
-  findIntendedFormat,
-  inPodGroup,
-  kueueQueueKey,
-  minResourcesFor,
-  volcanoQueueKey,
-} from "./pod-groups.js";
+import { findIntendedFormat, inPodGroup, minResourcesFor, volcanoQueueKey } from "./pod-groups.js";
 import { count, parseField, podTemplate, size } from "./spec-schema.js";
 import {
   annotated,

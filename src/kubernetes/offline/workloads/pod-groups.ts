@@ -13,9 +13,6 @@ import { annotated, labelled, type NewPod, type Workload } from "./workload.js";
 /** The annotation that names a Volcano queue. */
 export const volcanoQueueKey = "scheduling.volcano.sh/queue-name";
 const kaiQueueKey = "kai.scheduler/queue";
-/** The label that names a Kueue queue. */
-export const kueueQueueKey = "kueue.x-k8s.io/queue-name";
-
 const formats = {
   native: {
     apiVersion: "scheduling.k8s.io/v1beta1",

@@ -3,7 +3,7 @@
 
 import { optional } from "../../../core/base/optional.js";
 import type { Change } from "../../../kubernetes/cache/change.js";
-import { admittedQueueKey } from "../../../kubernetes/objects/declarations/kueue.js";
+import { admittedQueueKey, kueueQueueKey } from "../../../kubernetes/objects/declarations/kueue.js";
 import { findController } from "../../../kubernetes/objects/parsing/object-meta.js";
 import type { Report } from "../../../kubernetes/objects/parsing/read-amounts.js";
 import type { PodFacts } from "../../../kubernetes/objects/pods/read-pod.js";
@@ -11,7 +11,6 @@ import { flavorTolerationsIn, priorityClassKey } from "../../../kubernetes/offli
 import type { OfflineCluster, Planned } from "../../../kubernetes/offline/offline-cluster.js";
 import type { KubernetesObject } from "../../../kubernetes/offline/read-objects.js";
 import { replicatedJobKey } from "../../../kubernetes/offline/workloads/job-set.js";
-import { kueueQueueKey } from "../../../kubernetes/offline/workloads/pod-groups.js";
 import { plural, type RowTally } from "../../row-account.js";
 import { longest } from "../../scenario/scalars.js";
 import type { LogFault } from "../input-error.js";
