@@ -17,6 +17,25 @@ export function shorten(text: string, maxLength: number): string {
   return [...text.slice(0, half), omitted, ...text.slice(text.length - half)].join("");
 }
 
+/**
+ * Shortens an error to one line without colour codes. Of a long error with several lines, it keeps
+ * the start of the first line, and the last line with a letter in it, where a traceback names its
+ * exception.
+ */
+export function shortenError(error: string): string {
+  const text = error.replaceAll(/(?!\s)\p{Cc}\[[0-9;]*[mKA]/gu, "");
+  const [first = "", ...rest] = text.split(/[\r\n]/);
+  const last = rest.filter((line) => /\p{L}/u.test(line)).at(-1);
+  if (text.length <= 200 || last === undefined) return cut(text, 200);
+  return `${cut(`${first} …`, 110)} ${cut(last.trim(), 120)}`;
+}
+
+/** Keeps the first characters of a text, on one line. */
+export function cut(text: string, length: number): string {
+  const characters = [...text.replaceAll(/\s+/g, " ")];
+  return characters.slice(0, length).join("") + (characters.length > length ? "…" : "");
+}
+
 function renderChain(error: unknown, seen: Set<unknown>): string {
   if (seen.has(error) || seen.size >= maxErrors) return "";
   seen.add(error);

@@ -120,5 +120,5 @@ test("a gang evicts a newer job that ran before withinqueue was set", () =>
     );
     await cluster.wait(hour);
     expect(cluster.running(wide)).toBe(8);
-    expect(JSON.stringify(victim.status)).toContain("withinqueue: newer, is older");
+    expect(JSON.stringify(victim.status)).toContain("it is older, and its queue has");
   }));

@@ -27,6 +27,8 @@ export class BarredSweep {
   readonly places = new Map<Hardware, Attempt>();
   /** The sweep's own latest error. That of the hardware may be another user's. */
   error = "";
+  /** The same error without the output of a member. */
+  publicError = "";
 
   /**
    * @param id  a `sweepOf` or an `allSweepsOf`

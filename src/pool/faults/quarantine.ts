@@ -26,6 +26,7 @@ import type { JobController } from "../job/job-controller.js";
 import { indexOf } from "../job/job-requests.js";
 import type { JobSpec } from "../job/job-spec.js";
 import type { Attempt } from "../job/member.js";
+import { publicErrorOf } from "../job/public-error.js";
 import { nodeRequest } from "../machines/machines.js";
 import { type DeviceMark, wholeMachine } from "../machines/withheld-devices.js";
 import { encodePreference } from "./avoid-machines.js";
@@ -208,6 +209,7 @@ export class Quarantine {
       new BarredSweep(id, spec, this.context, this.failing);
     sweep.lastFailed = spec;
     sweep.error = hardware.error;
+    sweep.publicError = publicErrorOf(attempt, hardware.error);
     // The review removes the new bar again if the script is the likelier cause, or if the job fits
     // nowhere else. Quarantined hardware pauses even then.
     if (!sweep.places.has(hardware)) sweep.places.set(hardware, attempt);

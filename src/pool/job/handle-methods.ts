@@ -20,6 +20,7 @@ import { findUnreachable } from "./job-failures.js";
 import type { Doubt, HandleMethods } from "./job-handle.js";
 import { indexOf } from "./job-requests.js";
 import type { Attempt } from "./member.js";
+import { publicWhyOf, type Reason } from "./public-error.js";
 import { taskGroupsOf } from "./task-groups.js";
 
 /**
@@ -147,33 +148,38 @@ export function reportCheckpoint(
   context.outbox.send([{ kind: "updateApplication", applicationID: spec.id, checkpointAt }]);
 }
 
-function findDoubt({ spec, context, application }: JobController): Doubt | undefined {
+function findDoubt(job: JobController, isPublic = false): Doubt | undefined {
+  const { spec, context, application } = job;
   // Quarantined hardware is known to be broken, and so is no doubt.
   const places = context.quarantine
     .barring(spec)
-    .flatMap((sweep) => [...sweep.places.keys()].map((it) => ({ ...it, error: sweep.error })))
+    .flatMap((sweep) => [...sweep.places.keys()].map((it) => ({ ...it, sweep })))
     .filter(
       ({ isQuarantined, device }) =>
         !isQuarantined && (!device || taskGroupsOf(spec).some(({ each }) => each[device.resource])),
     );
   if (!places[0] || !application?.asks.size) return undefined;
-  const { device, error, machine } = places[0];
+  const { device, sweep, machine } = places[0];
   const names = renderSome([...new Set(places.map(({ name }) => name))], 2);
   const why = `waiting for another ${device?.resource ?? "machine"}, because jobs like it keep failing on ${names}`;
-  return { why, error, machine };
+  return { why, error: isPublic ? sweep.publicError : sweep.error, machine };
 }
 
-function renderWhy(job: JobController): string {
+/**
+ * Says why a job is in its state, for its handle, the command line and the status page.
+ *
+ * @param isPublic  leaves out the output of its members
+ */
+export function renderWhy(job: JobController, isPublic = false): string {
   const { spec, progress, attempts, retries } = job;
-  const { state, why } = job.statuses.latest.change;
+  const { change, publicWhy } = job.statuses.latest;
+  const textOf = (reason: Reason): string => (isPublic ? publicWhyOf(reason, spec.id) : reason.why);
+  const why = textOf({ why: change.why, publicWhy });
   const { crashGuard, timers, pendingReason } = job.context;
   const awaited = job.context.dependencies.awaitedBy(job).map(quote);
   if (awaited.length > 0) return `waiting for ${renderSome(awaited, 5)} to succeed`;
-  // A running gang that lacks a member waits for capacity or for a retry, as a waiting job does.
-  const lacksMember =
-    state === "running" && spec.gang && progress.ending === null && attempts.size < job.remaining;
-  if (state === "waiting" || lacksMember) {
-    const doubt = findDoubt(job);
+  if (isWaiting(job)) {
+    const doubt = findDoubt(job, isPublic);
     if (doubt) return `${doubt.why}; cancel it if this is a bug: ${doubt.error}`;
     const backoffMs = Math.max(0, (retries?.nextDueAt ?? Infinity) - timers.now());
     const backoff = backoffMs < Infinity && `next retry in ${renderDuration(backoffMs)}`;
@@ -184,13 +190,13 @@ function renderWhy(job: JobController): string {
       job.refusal && `the queues no longer take it: ${job.refusal}`,
       backoff,
       needsClosed ? `it ${needsClosedText}` : pendingReason(spec.id),
-      ...closed,
+      ...closed.map(({ clause }) => clause),
     ];
     return reasons.filter(Boolean).join("; ") || "waiting to be scheduled";
   }
   const stopping = [...attempts.values()].find(({ stopReason }) => stopReason !== undefined);
-  if (stopping !== undefined) {
-    const cause = progress.ending?.why ?? stopping.stopReason?.why;
+  if (stopping?.stopReason !== undefined) {
+    const cause = textOf(progress.ending ?? stopping.stopReason);
     const { key, machine } = stopping;
     const where =
       job.context.unreachableSince(machine) !== undefined
@@ -205,13 +211,26 @@ function renderWhy(job: JobController): string {
   return "the host crashed repeatedly, so recovered jobs are restarted in turn";
 }
 
+/** Whether a job waits for capacity or for a retry, as a running gang that lacks a member does. */
+export function isWaiting({ job, spec, progress, attempts, remaining }: JobController): boolean {
+  if (job.state !== "running") return job.state === "waiting";
+  return spec.gang && progress.ending === null && attempts.size < remaining;
+}
+
+/** What would unblock a job that fits only with capacity that is out of service, if it is one. */
+export function findClosedAdvice(job: JobController): string | undefined {
+  const remedies = job.context.outOfService().map(({ remedy }) => remedy);
+  if (remedies.length === 0 || !needsClosedCapacity(job)) return undefined;
+  return `To unblock it, ${remedies.join(", or ")}.`;
+}
+
 function explain(job: JobController): string | undefined {
   const { spec, statuses, context, application } = job;
   const { state, why } = statuses.latest.change;
   if (state === "waiting") {
-    const closed = context.outOfService().join("; ");
-    if (closed && needsClosedCapacity(job))
-      return `It ${needsClosedText} (${closed}). To unblock it, resume those machines or free those devices.`;
+    const clauses = context.outOfService().map(({ clause }) => clause);
+    const [closed, advice] = [clauses.join("; "), findClosedAdvice(job)];
+    if (advice) return `It ${needsClosedText} (${closed}). ${advice}`;
     // With a doubt, `renderWhy` returns the text of that doubt.
     const doubt = findDoubt(job) && `It is ${renderWhy(job)}`;
     const reason = context.explain(spec.id);

@@ -39,7 +39,7 @@ export interface JobContext {
   /** How long a machine may be silent before it is removed; 0 if that is unknown. */
   readonly heartbeatTimeoutOf: (machine: string) => Millis;
   /** Clauses that name the machines and devices that take no work. */
-  readonly outOfService: () => string[];
+  readonly outOfService: () => readonly { readonly clause: string; readonly remedy: string }[];
   /** These learn of each job that succeeds or fails. */
   readonly outcomeListeners: readonly OutcomeListener[];
   /** Why the scheduler has not placed a job, in short. */

@@ -17,6 +17,7 @@ import type { JobController } from "./job-controller.js";
 import type { JobProgress, RecentFailure } from "./job-progress.js";
 import { indexOf, nextKey, release, releaseForRetry } from "./job-requests.js";
 import type { Attempt } from "./member.js";
+import { reasonOf } from "./public-error.js";
 import { holdForRestart } from "./restart-hold.js";
 import { isWorthHolding, wholeJob } from "./retries.js";
 
@@ -40,7 +41,7 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
   const { retries, restart } = spec;
   const failures = job.progress.failures + 1;
   job.update({ failures });
-  const what = `member ${indexOf(key)} failed on ${machine}: ${failure}`;
+  const what = (error: string): string => `member ${indexOf(key)} failed on ${machine}: ${error}`;
   const isProvisional = isRetryable && mayRestartWhole(job);
   if (failures > retries || !isRetryable) {
     // Until its peers have stopped, one of them may turn out to be lost, which restarts the job. So
@@ -48,9 +49,14 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
     const keepsCapacity = isProvisional && isWorthHolding(spec, 0, job.remaining);
     if (keepsCapacity) holdForRestart(job, [...job.attempts.values()]);
     context.outbox.send([keepsCapacity ? releaseForRetry(spec, key) : release(spec, key)]);
-    return job.stop({ state: "failed", why: what, isProvisional, keepsCapacity });
+    const reason = reasonOf(attempt, failure, what);
+    return job.stop({ state: "failed", ...reason, isProvisional, keepsCapacity });
   }
-  const why = `${what} (retry ${failures} of ${retries})`;
+  const reason = reasonOf(
+    attempt,
+    failure,
+    (it) => `${what(it)} (retry ${failures} of ${retries})`,
+  );
   resetBackoff(job, [attempt]);
   const isEarly = context.timers.now() - attempt.placedAt < earlyMs;
   // A job has evicted other jobs to get its machines, and then keeps crashing. If it gave the
@@ -77,7 +83,7 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
   if (keepsCapacity && restart === "all") holdForRestart(job, [...job.attempts.values()]);
   context.outbox.send([keepsCapacity ? releaseForRetry(spec, key) : release(spec, key)]);
   if (restart === "all")
-    return job.stop({ state: "waiting", why, backoffMs, keepsCapacity, isProvisional });
+    return job.stop({ state: "waiting", ...reason, backoffMs, keepsCapacity, isProvisional });
   // The gang runs on. Remember this failure, and the earlier ones that a loss could still revoke.
   if (spec.gang) {
     const earlier = findRevocable(job, [...job.attempts.values()]);
@@ -85,7 +91,7 @@ export function retry(job: JobController, attempt: Attempt, failure: string): vo
   }
   if (backoffMs === 0) sendAsks(job, [nextKey(key)]);
   else job.getRetries().backOff(nextKey(key), backoffMs);
-  job.publish(job.attempts.size > 0 ? "running" : "waiting", why);
+  job.publish(job.attempts.size > 0 ? "running" : "waiting", reason);
 }
 
 /**

@@ -2,12 +2,12 @@ import type { Millis } from "../../core/base/time.js";
 import type { JobState } from "./job-handle.js";
 import type { StopCause } from "./member.js";
 import type { EndedRecords } from "./member-records.js";
+import type { Reason } from "./public-error.js";
 
 /** The state that a job enters once all its members have stopped. */
-export interface Ending {
+export interface Ending extends Reason {
   /** `waiting`: the whole job restarts. */
   readonly state: Exclude<JobState, "running">;
-  readonly why: string;
   /**
    * The reason that the members get. Absent: `cancelled` for that state, and otherwise `sibling`.
    */
@@ -68,3 +68,6 @@ export interface JobProgress extends EndedRecords {
 
 /** The progress of a new job. */
 export const noProgress: JobProgress = { round: 1, failures: 0, ending: null, endedAt: null };
+
+/** The reason of a job that runs, and has had no problem since its start. */
+export const startedText = "resources were allocated";

@@ -2,7 +2,7 @@
 // and the time in which the job waited for other jobs. It keeps these in the notes of its store.
 
 import type { Millis } from "../../core/base/time.js";
-import { shorten } from "../../host/render-error.js";
+import { shortenError } from "../../host/render-error.js";
 import { publicNameOf } from "../../pool/job/public-name.js";
 import { taskGroupsOf } from "../../pool/job/task-groups.js";
 import { decodeJobs, type StoredJob } from "../../pool/store/stored-values.js";
@@ -50,7 +50,7 @@ function declare(
   const end: StayEnd = ending?.state === "succeeded" ? "ended" : "dropped";
   const stopped = members.filter((each) => end === "ended" || each.stoppedBy === "cancelled");
   const isOver = endedAt !== null && ending !== null && ending.state !== "waiting";
-  const why = shorten(ending?.why.replaceAll(/\s+/g, " ") ?? "", 300);
+  const why = shortenError(ending?.why ?? "");
   return {
     ...{ id, user, gang, queue },
     name: publicNameOf(spec),

@@ -56,8 +56,14 @@ export class Filter {
 /** The text in which the filter looks for a job: its id, user, name and nodes, between tabs. */
 export function searchTextOf(
   { applicationID: id, user = "" }: ListedJob,
-  { jobNameOf }: HostDetails,
+  host: HostDetails,
   nodeIDs: readonly string[] = [],
 ): string {
-  return ["", id, user, jobNameOf?.(id), ...nodeIDs, ""].join("\t").toLowerCase();
+  return ["", id, user, runNameOf(id, host), ...nodeIDs, ""].join("\t").toLowerCase();
+}
+
+/** The name of a job, or `name[3]` for a run of an array. */
+export function runNameOf(id: string, { jobNameOf, arrayOf }: HostDetails): string | undefined {
+  const [name, array] = [jobNameOf?.(id), arrayOf?.(id)];
+  return name && array ? `${name}[${id.slice(array.length + 1)}]` : name;
 }

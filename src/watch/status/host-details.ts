@@ -19,6 +19,10 @@ export interface HostDetails {
   readonly listFailed?: () => readonly ListedJob[];
   /** @internal The details of one job. They are costly, so the page asks only for its rows. */
   readonly describeJob?: (applicationID: string) => JobDetails | undefined;
+  /** @internal Why a job waits, has failed, or does not simply run; undefined if all is well. */
+  readonly findProblem?: (applicationID: string) => string | undefined;
+  /** @internal What would help a waiting job, if the host knows better than the scheduler. */
+  readonly findAdvice?: (applicationID: string) => string | undefined;
 }
 
 /** Why a node, or a device of it, takes no work. */
@@ -61,6 +65,4 @@ export interface JobDetails {
   /** When the job's first member was placed; undefined if none has been. */
   readonly startedAt: Millis | undefined;
   readonly endedAt: Millis | null;
-  /** Why the job has failed, or why it waits if the scheduler cannot tell. */
-  readonly why: string | undefined;
 }

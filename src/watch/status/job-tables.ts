@@ -10,10 +10,10 @@ import { sumOf } from "../../core/model/resources/amounts.js";
 import { isSame, type Resources } from "../../core/model/resources/resources.js";
 import { shorten } from "../../host/render-error.js";
 import { renderForecast } from "../../query/forecast/render-forecast.js";
-import { renderDuration, renderResources, renderTime } from "../../query/render-amount.js";
-import { type PreemptionRecord, preemptionCauses } from "../preemptions.js";
-import type { Filter } from "./filter.js";
-import type { ListedJob, NodeProblem, WaitingJob } from "./host-details.js";
+import { quote, renderDuration, renderResources, renderTime } from "../../query/render-amount.js";
+import type { PreemptionRecord } from "../preemptions.js";
+import { type Filter, runNameOf } from "./filter.js";
+import type { ListedJob, NodeProblem } from "./host-details.js";
 import { type Content, type Html, html } from "./html.js";
 import type { Inventory } from "./inventory.js";
 import type { Page } from "./paging.js";
@@ -39,10 +39,10 @@ export interface DetailedView extends View {
   /** The nodes that are drained or that the host names, by id. */
   readonly problems: ReadonlyMap<string, NodeProblem>;
   /** The first job of each row with its explanation, by id, if it has pending members. */
-  readonly explained: ReadonlyMap<string, WaitingJob>;
+  readonly explained: ReadonlyMap<string, QueuedJob>;
 }
 
-const [maxNameLength, maxReasonLength, maxNodes] = [120, 600, 4];
+const [maxNameLength, maxReasonLength, maxNodes, maxProblems] = [120, 1200, 4, 3];
 const untilFirstStart = html` <span class="soft">until its first start</span>`;
 
 /**
@@ -70,7 +70,7 @@ export function pageOfRows<Job extends ListedJob>(
   return { ...page, items: page.items.map((job) => arrays.get(arrayOf(job)) ?? [job]) };
 }
 
-/** Renders running jobs, with the reason of any members that are still pending. */
+/** Renders running jobs, with their problems and the reason of any members that are pending. */
 export function renderRunning(rows: readonly Row<ListedJob>[], view: DetailedView): Html {
   const { source, partition, explained } = view;
   const cells = rows.map((row) => {
@@ -83,6 +83,11 @@ export function renderRunning(rows: readonly Row<ListedJob>[], view: DetailedVie
     const used = sumOf(apps.map(({ allocated }) => allocated));
     const size = details && sumOf(row.map(() => details.resources));
     const pending = explained.get(id);
+    // The reason of pending members includes the other problems of their job.
+    const notes = renderProblems(row.slice(pending ? 1 : 0), view);
+    if (pending)
+      notes.unshift(html`<span class="warning">Some members wait:</span> ${renderReason(pending, view)}
+${pending.forecast && renderForecast(pending.forecast, source.now)}`);
     return [
       renderJob(row, view),
       ...renderOwner(row[0], view),
@@ -90,9 +95,7 @@ export function renderRunning(rows: readonly Row<ListedJob>[], view: DetailedVie
       html`${renderSize(used)}${size && !isSame(size, used) && html` <span class="soft">of ${renderSize(size)}</span>`}`,
       since(startedAt, source.now),
       limit === undefined ? "none" : renderDuration(limit),
-      pending &&
-        html`<span class="warning">Some members wait:</span> ${renderReason(pending, view)}
-${pending.forecast && renderForecast(pending.forecast, source.now)}`,
+      notes.length > 0 && notes,
     ];
   });
   return table(["Job", "User", "Queue", "Nodes", "Resources", "Elapsed", "Limit"], cells);
@@ -123,14 +126,15 @@ export function renderWaiting(rows: readonly Row<QueuedJob>[], view: DetailedVie
 
 /** Renders failed jobs. The row of an array has the error of its latest failure. */
 export function renderFailed(rows: readonly Row<ListedJob>[], view: View): Html {
-  const { now, describeJob } = view.source;
+  const { now, describeJob, findProblem } = view.source;
   const cells = rows.map((row) => {
-    const { endedAt, why = "" } = describeJob?.(row[0].applicationID) ?? {};
+    const { applicationID: id } = row[0];
+    const { endedAt } = describeJob?.(id) ?? {};
     return [
       renderJob(row, view),
       ...renderOwner(row[0], view),
       endedAt != null && `${since(endedAt, now)} ago`,
-      html`<div class="error">${withNames(shorten(why, maxReasonLength), view)}</div>`,
+      html`<div class="error">${withNames(findProblem?.(id) ?? "", view)}</div>`,
     ];
   });
   return table(["Job", "User", "Queue", "Ended", "Error"], cells);
@@ -139,7 +143,7 @@ export function renderFailed(rows: readonly Row<ListedJob>[], view: View): Html 
 /** Renders preemptions, with the job that each was for. */
 export function renderPreemptions(preemptions: readonly PreemptionRecord[], view: View): Html {
   const cells = preemptions.map((each) => {
-    const { at, victims, victimCount, rule, preemptor, preemptorQueue } = each;
+    const { at, victims, victimCount, rule, cause, preemptor, preemptorQueue } = each;
     const more = victimCount > victims.length && ` and ${victimCount - victims.length} more`;
     const winner = preemptor !== null && { applicationID: preemptor, queueName: preemptorQueue };
     return [
@@ -147,7 +151,7 @@ export function renderPreemptions(preemptions: readonly PreemptionRecord[], view
       renderTime(at),
       html`${shorten(victims.join(", "), maxReasonLength)}${more}`,
       html`${winner && renderJob([winner], view)}<div class="soft">${preemptorQueue}</div>`,
-      html`<b>${rule}</b>: ${preemptionCauses[rule]}`,
+      html`<b>${rule}</b>: ${cause}`,
     ];
   });
   return table(["Job", "Time", "Victims", "For", "Rule"], cells);
@@ -205,25 +209,34 @@ function renderSize(resources: Resources): string {
     .join(", ");
 }
 
-/** The subject with which an explanation begins, and which its row has named already. */
-const subject = /^(Ask ".*?" of application ".*?" is (pending: )?|Pending: )/;
-
-/** Renders the first clause of an explanation, which is the reason, and then the rest in grey. */
-function renderReason({ explanation = "" }: WaitingJob, view: View): Html {
-  const text = shorten(explanation.replace(subject, ""), 2 * maxReasonLength);
-  const [reason = "", ...rest] = text.split(/(?<=[.;]) /);
-  return html`${withNames(reason, view)} <span class="soft">${withNames(rest.join(" "), view)}</span>`;
+/** Renders why a job waits, and then the rest of its explanation in grey. */
+function renderReason({ explanation = "", reason, details }: QueuedJob, view: View): Html {
+  const rest = details && html`. <span class="soft">${withNames(details, view)}</span>`;
+  return html`${withNames(reason ?? explanation, view)}${rest}`;
 }
 
-/** Replaces each quoted id of a job with a link to it: its name, or `name[3]` for an array's run. */
+/** Renders the first problems among the running jobs of a row. Equal ones are shown once. */
+function renderProblems(row: readonly ListedJob[], view: View): Html[] {
+  const problems = new Map<string, string>();
+  for (const { applicationID: id } of row) {
+    const problem = view.source.findProblem?.(id);
+    if (problem !== undefined) problems.getOrInsert(problem, id);
+    if (problems.size === maxProblems) break;
+  }
+  return [...problems].map(([problem, id]) => {
+    const text = view.source.arrayOf?.(id) ? `${quote(id)}: ${problem}` : problem;
+    return html`<div class="warning">${withNames(text, view)}</div>`;
+  });
+}
+
+/** Replaces each quoted id of a job with a link to it, and shortens a long text. */
 function withNames(text: string, { source, linkTo }: View): Content {
   // The parts at odd indexes were in quotes.
-  return text.split(/(?<=")([^"\s]+)(?=")/).map((part, i) => {
-    const name = i % 2 === 1 ? source.jobNameOf?.(part) : undefined;
+  const parts = shorten(text, maxReasonLength).split(/(?<=")([^"\s]+)(?=")/);
+  return parts.map((part, i) => {
+    const name = i % 2 === 1 ? runNameOf(part, source) : undefined;
     if (name === undefined) return part;
-    const array = source.arrayOf?.(part);
-    const index = array && `[${part.slice(array.length + 1)}]`;
-    return html`<a href="${linkTo("job", part)}">${shorten(name, maxNameLength)}${index}</a>`;
+    return html`<a href="${linkTo("job", part)}">${shorten(name, maxNameLength)}</a>`;
   });
 }
 

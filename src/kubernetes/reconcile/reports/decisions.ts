@@ -1,7 +1,7 @@
 import type { Effect } from "../../../core/contract/response.js";
 import { recoveryPath } from "../../../core/model/queue/tree.js";
 import type { SchedulerState } from "../../../core/model/state.js";
-import { preemptionCauses, recordPreemptions } from "../../../watch/preemptions.js";
+import { recordPreemptions } from "../../../watch/preemptions.js";
 import { type ClusterBook, findPod, warnPod } from "../../cache/cluster-book.js";
 import { type Application, firstOf } from "../../cache/entries.js";
 import { isPlaced } from "../../cache/pod-state.js";
@@ -69,7 +69,7 @@ export function reportEffects(
           ...(preemptor !== null && { preemptor }),
           preemptorQueue,
           rule,
-          reason: preemptionCauses[rule],
+          reason: each.cause,
         });
       }
     }

@@ -1,5 +1,5 @@
 import type { Release } from "../../../core/contract/response.js";
-import { preemptionCauses } from "../../../watch/preemptions.js";
+import { renderCause } from "../../../watch/preemptions.js";
 import { type ClusterBook, findPod, jobKeyOf, namespaceOf } from "../../cache/cluster-book.js";
 import type { Pod } from "../../cache/entries.js";
 import { fieldKeys } from "../../objects/parsing/field-keys.js";
@@ -15,7 +15,7 @@ export function whyEvicted(book: ClusterBook, { facts }: Pod, release: Release):
   const { message, preemption } = release;
   if (preemption === undefined) return message;
   const { rule, queue, ask } = preemption;
-  const cause = `${preemptionCauses[rule]} (queue ${queue}, rule ${rule})`;
+  const cause = `${renderCause(book.partition, release, preemption)} (queue ${queue}, rule ${rule})`;
   if (ask === null) return cause;
   const pod = findPod(book, ask)?.facts;
   if ((pod?.namespace ?? namespaceOf(book, ask.applicationID)) !== facts.namespace)
