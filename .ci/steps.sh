@@ -96,7 +96,7 @@ step_machines() {
   need jq
   has pgbouncer || has /usr/sbin/pgbouncer || from_apt pgbouncer || lacks PgBouncer
   if [ -z "$full" ]; then
-    npm run test:machines -- machines/{bullmq,command,endpoint,failures,installation,postgres-store,rejected-queues,released-stores,shell,stopping,sweeps,tls}.test
+    npm run test:machines -- machines/{bullmq,command,endpoint,failures,installation,postgres-store,rejected-queues,released-stores,shell,status-outage,stopping,sweeps,tls}.test
     return
   fi
   need make

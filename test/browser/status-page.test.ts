@@ -65,5 +65,28 @@ test("a refresh keeps what the user has typed and scrolled to, and says when it 
 
   stop();
   await page.clock.fastForward(15_000);
-  await page.getByText("Not up to date").waitFor();
+  await page.getByText("Not up to date: the scheduler does not answer.").waitFor();
+});
+
+test.each([
+  ["selected text", (page) => page.locator("#running .id").dblclick()],
+  ["a focused link", (page) => page.locator("form button").press("Tab")],
+])("the page says that it pauses for %s, and continues afterwards", async (_, occupy) => {
+  const { page, submit } = await openPage(1280);
+  await occupy(page);
+  await submit("later", { members: 2 });
+  await page.clock.fastForward(15_000);
+  await page.getByText("Paused while").waitFor();
+  await page.locator("h1").click();
+  await page.clock.fastForward(15_000);
+  await page.getByText("Waiting jobs (2)").waitFor();
+  expect(await page.textContent("#stale")).toBe("");
+});
+
+test("the page says after five seconds that an answer is missing", async () => {
+  const { page } = await openPage(1280);
+  await page.route("**/*", () => undefined);
+  await Promise.all([page.waitForRequest("**/*"), page.clock.fastForward(15_000)]);
+  await page.clock.fastForward(5000);
+  expect(await page.textContent("#stale")).toContain("does not answer");
 });

@@ -125,7 +125,7 @@ describe("the status page of a pool", () => {
     await pool.drainMachine("box1");
     await pool.updateAgents({ left: [{ name: "box1", isPlanned: true }] });
     expect((await page()).nodes).toEqual([
-      "box1 absent",
+      "box1 absent, drained",
       "box10 open gpu 1 / 2 gpu 1 is occupied: pid 7",
     ]);
   });
@@ -210,6 +210,39 @@ describe("the status page of a pool", () => {
     ]);
     expect([markup.includes("<img"), markup.length < 20_000]).toEqual([false, true]);
   });
+
+  test("finds a run by the name that it has in a reason", async () => {
+    const { submit, page } = await aPool();
+    for (const i of [1, 10]) await submit(`0123456789_${i}`, "sweep", { priority: 1 });
+    const { rows } = await page("job=sweep[1]");
+    expect(rows("running").map(({ Job }) => Job)).toEqual(["sweep 0123456789_1"]);
+  });
+
+  test("has the unreachable machine of any run of an array, and advice that fits it", async () => {
+    const { pool, submit, page } = await aPool();
+    for (const i of [0, 1]) await submit(`0123456789_${i}`, "sweep", { priority: 1 });
+    const { id } = pool.jobs.find(({ members }) => members[0].machine === "box10");
+    await pool.updateAgents({ unreachable: ["box10"] });
+    const { rows } = await page();
+    expect(rows("running")[1].note).toContain(`"sweep[${id.at(-1)}]": ${pool.job(id).why}`);
+    const advice = "To unblock it, restore the agents of the unreachable machines.";
+    expect(rows("waiting")[0].Reason).toContain(advice);
+    expect(pool.job("b2").explain()).toContain(advice);
+  });
+
+  test.each(["ann", "bob"])(
+    "lists a preemption and its one cause for the user %s",
+    async (user) => {
+      const queues = queuesOf({ name: "a", properties: { "preemption.withinqueue": "newer" } });
+      const { pool, clock } = await open({ machines, queues });
+      const handler = statusHandler(pool.scheduler, poolDetails(pool));
+      await pool.submit({ user: "ann", members: 2, each: { gpu: 2 } });
+      await pool.submit({ user: "bob", each: { gpu: 2 }, priority: 1 });
+      await clock.runTo(clock.now() + 30 * minute);
+      const { rows } = await statusOf(handler, `job=${user}`);
+      expect(rows("preemptions")).toMatchObject([{ Rule: "priority : it has a higher priority" }]);
+    },
+  );
 
   test("names the victims of a preemption", async () => {
     const queue = (name) => ({ name, resources: { guaranteed: { gpu: 2 } } });
