@@ -24,9 +24,9 @@ export class Timeline {
   ) {
     const { head, columns } = page;
     const { signal } = this.lifetime;
-    const view = new View(Math.max(1000, times.at(-1) ?? 0), head.beginsAt, head.nodes.length);
-    this.view = view;
     const bars = nodeBars(columns);
+    const view = new View(Math.max(1000, times.at(-1) ?? 0), head.beginsAt, bars);
+    this.view = view;
     const colours = paintByRank((job) => job % hues, head.jobs.length);
     const picture = new Picture(bars, theme, colours, signal);
     const selection = new Selection();

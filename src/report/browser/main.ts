@@ -45,7 +45,8 @@ function draw(data: PageData): void {
   find("data").remove();
   fillHeader(find("run"), head, theme);
   find("main").hidden = false;
-  const view = new View(endOf(data), head.beginsAt, head.nodes.length);
+  const bars = nodeBars(columns);
+  const view = new View(endOf(data), head.beginsAt, bars);
   const usage = usageOf(columns);
   const to = busyUntil(usage, view.end);
   // A log's time starts at midnight, which can be long before its first job.
@@ -59,7 +60,6 @@ function draw(data: PageData): void {
   const charts = { view, theme };
   const selection = new Selection();
   const queues = rankQueues(columns, head.queues.length);
-  const bars = nodeBars(columns);
   fillToolbar(find("toolbar"), view);
   fillNodes(find("nodes"), data, bars, queues, charts, selection);
   fillCluster(find("cluster"), data, usage, charts);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { bandsOf } from "../../../src/report/browser/nodes/bands.js";
 import { marksIn } from "../../../src/report/browser/nodes/find-marks.js";
 import { barAt } from "../../../src/report/browser/nodes/look-up.js";
 import {
@@ -12,50 +13,68 @@ import { firstVisible, stepFrom } from "../../../src/report/browser/nodes/walk.j
 import { aPage, type Bar } from "./a-page.js";
 
 const barsOf = (nodes: number, bars: readonly Bar[]) => nodeBars(aPage(nodes, bars).columns);
-const lanesOf = ({ taken }: NodeBars) => [...taken].map((lanes) => lanes.toString(2));
+/** The bands of each bar in quarters of the row, such as "0-1 3-4". */
+const placesOf = (bars: NodeBars) =>
+  Array.from(bars.job, (_, bar) =>
+    bandsOf(bars, bar)
+      .map((band) => band.map((y) => Number((4 * y).toFixed(2))).join("-"))
+      .join(" "),
+  );
 
-describe("the lanes of a node", () => {
-  test("are divided among concurrent bars by size", () => {
+describe("the row of a node", () => {
+  test("is divided among concurrent bars by size", () => {
     const bars = barsOf(1, [
       { job: 0, from: 0, to: 10, amount: 2 },
       { job: 1, from: 5, to: 15, amount: 1 },
       { job: 2, from: 10, to: 20, amount: 3 },
     ]);
-    expect(lanesOf(bars)).toEqual(["11", "100", "1011"]);
+    expect(placesOf(bars)).toEqual(["0-2", "2-3", "0-2 3-4"]);
   });
 
-  test("stay with a job across placeholder replacement", () => {
+  test("shows a part of a GPU as that part", () => {
+    const bars = barsOf(1, [
+      { job: 0, from: 0, to: 10, amount: 0.5 },
+      { job: 1, from: 0, to: 10, amount: 0.25 },
+    ]);
+    expect(placesOf(bars)).toEqual(["0-0.5", "0.5-0.75"]);
+    expect([0.1, 0.15, 0.2].map((row) => barAt(bars, row, 5, 0))).toEqual([0, 1, undefined]);
+  });
+
+  test("keeps a job's place across placeholder replacement", () => {
     const bars = barsOf(1, [
       { job: 0, from: 0, to: 10 },
       { job: 1, from: 0, to: 10, placeholder: true },
       { job: 1, from: 10, to: 20 },
     ]);
-    expect(lanesOf(bars)).toEqual(["1", "10", "10"]);
+    expect(placesOf(bars)).toEqual(["0-1", "1-2", "1-2"]);
   });
 
-  test("are added for bars without the run's resource, on their node only", () => {
+  test("has bars without the run's resource below its capacity, on their node only", () => {
     const bars = barsOf(2, [
       { job: 0, from: 0, to: 10, amount: 0 },
       { job: 1, from: 1, to: 20, amount: 4 },
       { job: 2, from: 5, to: 15, amount: 0 },
       { job: 3, from: 10, to: 20, amount: 0 },
     ]);
-    expect(lanesOf(bars)).toEqual(["10000", "1111", "100000", "10000"]);
-    expect([...bars.lanes]).toEqual([6, 4]);
+    expect(placesOf(bars)).toEqual(["3.2-3.6", "0-3.2", "3.6-4", "3.2-3.6"]);
+    expect([...bars.capacityShare]).toEqual([0.8, 1]);
   });
 
-  test("never show such a bar over one with the resource, however many there are", () => {
-    const many = Array.from({ length: 40 }, (_, i) => ({ job: i + 1, from: 1, to: 9, amount: 0 }));
-    const { taken } = barsOf(1, [{ job: 0, from: 0, to: 10, amount: 4 }, ...many]);
-    expect(taken.filter((lanes) => lanes & 0b1111)).toHaveLength(1);
-  });
-
-  test("are shared where there are too few", () => {
-    const bars = barsOf(1, [
-      { job: 0, from: 0, to: 10, amount: 4 },
-      { job: 1, from: 5, to: 15, amount: 1 },
-    ]);
-    expect(lanesOf(bars)).toEqual(["1111", "1"]);
+  test("has no bar that covers another, however many there are, even above its capacity", () => {
+    const many = Array.from({ length: 300 }, (_, job) => {
+      const from = (job * 37) % 101;
+      return { job, from, to: from + 1 + ((job * 13) % 29), amount: [0, 0.125, 0.25, 1][job % 4] };
+    });
+    const bars = barsOf(1, many);
+    for (let at = 0.5; at < 130; at++) {
+      const running = many.map((_, bar) => bar).filter((i) => bars.from[i] < at && at < bars.to[i]);
+      const bands = running.flatMap((bar) => bandsOf(bars, bar)).sort((a, b) => a[0] - b[0]);
+      const edges = [0, ...bands.flat(), 1];
+      expect(edges).toEqual(edges.toSorted((a, b) => a - b));
+      expect(bands.filter(([top, bottom]) => top < bottom).length).toBeGreaterThanOrEqual(
+        running.length,
+      );
+    }
   });
 });
 

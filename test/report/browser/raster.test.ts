@@ -17,7 +17,7 @@ function paint(nodes: number, bars: readonly Bar[], part: Viewport, width: numbe
 
 const part = { from: 0, to: 100, top: 0, bottom: 1 };
 
-test("a bar fills its lanes for as long as it lasted", () => {
+test("a bar fills its band for as long as it lasted", () => {
   const bars = [
     { job: 0, from: 20, to: 50, amount: 2 },
     { job: 1, from: 30, to: 40, amount: 1 },
@@ -28,6 +28,11 @@ test("a bar fills its lanes for as long as it lasted", () => {
     "5552555555",
     "5555555555",
   ]);
+});
+
+test("high bars have a line between them", () => {
+  const bars = [0, 0].map((job) => ({ job, from: 0, to: 100, amount: 2 }));
+  expect(paint(1, bars, part, 1, 11).join("")).toBe("11115111150");
 });
 
 test("idle allocations are striped", () => {

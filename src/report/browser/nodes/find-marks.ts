@@ -1,3 +1,4 @@
+import { bandsOf } from "./bands.js";
 import { type Mark, markOf, rareMarks } from "./marks.js";
 import { firstAt, type NodeBars, nodeOf } from "./node-bars.js";
 import type { Viewport } from "./raster.js";
@@ -6,7 +7,7 @@ import type { Viewport } from "./raster.js";
 export interface PlacedMark {
   readonly mark: Mark;
   readonly at: number;
-  /** The node's index; the fraction selects the lane. */
+  /** The node's index; the fraction is the height within its row. */
   readonly row: number;
 }
 
@@ -29,7 +30,8 @@ export function marksIn(
   const addMark = (bar: number, node: number) => {
     const mark = markOf(bars.kind[bar] ?? 0);
     const at = bars.to[bar] ?? 0;
-    const row = node + middleOf(bars.taken[bar] ?? 0) / (bars.lanes[node] ?? 1);
+    const [top, bottom] = bandsOf(bars, bar)[0] ?? [0, 0];
+    const row = node + (top + bottom) / 2;
     if (mark === undefined || at > part.to || at < part.from) return;
     if (row < part.top || row > part.bottom) return;
     // One notch stands for all placeholder replacements on a node.
@@ -49,10 +51,4 @@ export function marksIn(
     }
   }
   return [...found.values()];
-}
-
-/** The middle between the first and the last lane of a bit mask. */
-function middleOf(taken: number): number {
-  const first = 31 - Math.clz32(taken & -taken);
-  return (first + 32 - Math.clz32(taken)) / 2;
 }

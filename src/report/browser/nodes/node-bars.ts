@@ -10,12 +10,11 @@
 // - `reach` finds a node's first visible bar. Bars overlap, so their ends are not sorted. If they
 //   end at 50, 20 and 70, `reach` is 50, 50 and 70, which allows a binary search.
 //
-// A node's row is divided into horizontal lanes, such as one per GPU, so that the jobs that share
-// the node appear above each other.
+// The jobs that share a node appear above each other, in the bands that `bands.ts` assigns.
 
 import { bisect } from "../../../core/base/bisect.js";
 import type { Columns } from "../../page/page-data.js";
-import { assignLanes } from "./lanes.js";
+import { assignBands } from "./bands.js";
 import { rareBars } from "./marks.js";
 
 /** A period during which a node was not in the cluster. `to` is Infinity if it never returned. */
@@ -50,12 +49,14 @@ export interface NodeBars {
   readonly amount: Float64Array;
   /** The kind of each bar, as `kindOf` in page-data.ts encodes it. */
   readonly kind: Uint8Array;
-  /** The number of lanes in each node's row. */
-  readonly lanes: Uint8Array;
-  /** How many of them stand for the node's capacity. The rest are for bars whose amount is 0. */
-  readonly capacityLanes: Uint8Array;
-  /** The lanes that each bar covers, as a bit mask. */
-  readonly taken: Uint32Array;
+  /** The top and the bottom of each band in turn, as fractions of a row. Read it with `bandsOf`. */
+  readonly bands: Float64Array;
+  /** The index of each bar's first entry in `bands`, followed by the number of entries. */
+  readonly firstBand: Uint32Array;
+  /** The fraction of each node's row, from its top, that stands for its capacity. */
+  readonly capacityShare: Float64Array;
+  /** The most bands that lie above each other on any node. */
+  readonly mostStacked: number;
   /** The bars that have one of the `rareMarks`. */
   readonly rare: Uint32Array;
   /** By node. */
@@ -86,7 +87,7 @@ export function nodeBars(columns: Columns): NodeBars {
     members: gather(new Uint32Array(order.length), columns.barMembers, order),
     amount,
     kind,
-    ...assignLanes({ starts, job, from, to, amount }, nodeCapacity),
+    ...assignBands({ starts, job, from, to, amount }, nodeCapacity),
     rare: rareBars(kind),
     away: absences(columns),
   };

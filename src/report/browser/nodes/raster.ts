@@ -2,13 +2,12 @@
 // slow for 100,000 rectangles. A bar is striped while its pods are allocated but idle, and solid
 // while they run.
 //
-// The pixel lines that show one lane of one node are a strip. For example, a row of 35 pixels with
-// 8 lanes has 8 strips of 4 lines, and a gap of 3 lines below them. If lanes outnumber lines, each
-// line shows the lane at its centre, and the other lanes are skipped.
+// A pixel line shows the band at its centre. So if bands outnumber lines, some are skipped.
 //
 // Coordinates are in device pixels, and a range includes its start but not its end.
 
 import type { Palette } from "../colours.js";
+import { bandsOf } from "./bands.js";
 import { firstAt, type NodeBars } from "./node-bars.js";
 
 /** A pixel buffer. */
@@ -30,10 +29,8 @@ export interface Viewport {
   readonly bottom: number;
 }
 
-/** `first` and `end` are y coordinates. */
+/** Some adjacent pixel lines. `first` and `end` are y coordinates. */
 interface Strip {
-  readonly node: number;
-  readonly lane: number;
   readonly first: number;
   readonly end: number;
 }
@@ -51,16 +48,41 @@ export function paintBars(
   palette: Palette,
 ): void {
   raster.pixels.fill(0);
-  for (const strip of stripsOf(raster, viewport, bars)) {
-    const { width } = raster;
-    // An empty extra lane has no background, because it would look like free capacity.
-    if (strip.lane < (bars.capacityLanes[strip.node] || Infinity))
-      raster.pixels.fill(palette.track, strip.first * width, strip.end * width);
-    for (const { from, to } of bars.away.get(strip.node) ?? []) {
-      const left = pixelAt(raster, viewport, from);
-      dot(raster, strip, left, pixelAt(raster, viewport, to), palette.away);
+  const { row, gap } = rowOf(raster, viewport);
+  // For each line, the x up to which earlier bars have painted it.
+  const paintedUntil = new Int32Array(raster.height);
+  for (let node = Math.floor(viewport.top); node < Math.min(bars.nodes, viewport.bottom); node++) {
+    // The first line whose centre is at or below this fraction of the node's row.
+    const lineAt = (part: number): number => {
+      const y = Math.ceil((node - viewport.top) * row + part * (row - gap) - 0.5);
+      return Math.min(raster.height, Math.max(0, y));
+    };
+    const whole = { first: lineAt(0), end: lineAt(1) };
+    if (whole.first === whole.end) continue;
+    // The rest of the row has no background, because it would look like free capacity.
+    const track = { ...whole, end: lineAt(bars.capacityShare[node] ?? 1) };
+    fill(raster, track, 0, raster.width, palette.track);
+    for (const { from, to } of bars.away.get(node) ?? [])
+      dot(
+        raster,
+        whole,
+        pixelAt(raster, viewport, from),
+        pixelAt(raster, viewport, to),
+        palette.away,
+      );
+    for (let bar = firstAt(bars, node, viewport.from); bar < (bars.starts[node + 1] ?? 0); bar++) {
+      if ((bars.from[bar] ?? 0) > viewport.to) break;
+      const colour = paint[bars.job[bar] ?? 0] ?? 0;
+      for (const [top, bottom] of bandsOf(bars, bar)) {
+        const [first, end] = [lineAt(top), lineAt(bottom)];
+        const left = paintedUntil[first] ?? 0;
+        if (first === end || pixelAt(raster, viewport, bars.to[bar] ?? 0) < left) continue;
+        // A band that is higher than 4 CSS pixels ends one line early, which separates it from the
+        // next.
+        const strip = { first, end: end - first > 4 * raster.ratio ? end - 1 : end, left, colour };
+        paintedUntil.fill(paintBand(raster, viewport, strip, bars, bar, palette), first, end);
+      }
     }
-    paintStrip(raster, viewport, strip, bars, paint, palette);
   }
 }
 
@@ -74,67 +96,33 @@ export function rowOf(
   return { row, gap: row >= 5 * ratio ? ratio : 0 };
 }
 
-/** Finds the node and lane at the centre of each pixel line, and joins equal neighbours. */
-function stripsOf(raster: Raster, viewport: Viewport, { nodes, lanes }: NodeBars): Strip[] {
-  const { row, gap } = rowOf(raster, viewport);
-  const strips: Strip[] = [];
-  let current: { node: number; lane: number; first: number; end: number } | undefined;
-  for (let y = 0; y < raster.height; y++) {
-    // The centre of this line, in rows.
-    const at = viewport.top + (y + 0.5) / row;
-    const node = Math.floor(at);
-    const lane = Math.floor((((at - node) * row) / (row - gap)) * (lanes[node] ?? 0));
-    // The line is below the last node, or in the gap between two rows.
-    if (node >= nodes || lane >= (lanes[node] ?? 0)) continue;
-    if (current?.node === node && current.lane === lane && current.end === y) {
-      current.end = y + 1;
-    } else {
-      current = { node, lane, first: y, end: y + 1 };
-      strips.push(current);
-    }
-  }
-  return strips;
-}
-
 /**
- * Paints the visible bars that cover a strip's lane, in the order of their start. No pixel is
- * painted twice, so where many short bars share a pixel, the first one shows.
+ * Paints one band of a bar, and returns the x up to which its lines are then painted.
+ *
+ * @param strip  `left` is where earlier bars end. So if many short bars share a pixel, the first shows
  */
-function paintStrip(
+function paintBand(
   raster: Raster,
   viewport: Viewport,
-  strip: Strip,
-  bars: NodeBars,
-  paint: Uint8Array,
-  { solid, faint }: Palette,
-): void {
-  const { from, worksFrom, to, taken, job } = bars;
-  const xOf = (instant: number) => pixelAt(raster, viewport, instant);
-  const end = bars.starts[strip.node + 1] ?? 0;
-  // The x up to which earlier bars have painted this strip.
-  let paintedUntil = 0;
-  for (let bar = firstAt(bars, strip.node, viewport.from); bar < end; bar++) {
-    const begins = from[bar] ?? 0;
-    if (begins > viewport.to) break;
-    if ((((taken[bar] ?? 0) >>> strip.lane) & 1) === 0) continue;
-    const right = xOf(to[bar] ?? 0);
-    if (right < paintedUntil) continue;
-    const runsFrom = worksFrom[bar] ?? 0;
-    const runningX = xOf(runsFrom);
-    const colour = paint[job[bar] ?? 0] ?? 0;
-    const left = Math.max(paintedUntil, xOf(begins));
-    if (runningX > left)
-      stripe(raster, strip, left, runningX, solid[colour] ?? 0, faint[colour] ?? 0);
-    paintedUntil = Math.max(paintedUntil, runningX);
-    // The pods never ran, as with a placeholder, so the bar has no solid part.
-    if (runsFrom >= (to[bar] ?? 0)) continue;
-    const start = Math.max(paintedUntil, runningX);
-    // A solid part that is wider than 4 CSS pixels ends one pixel early, which separates it from
-    // the next bar. A narrower one gets at least one pixel, unless an earlier bar has painted that.
-    const stop = right - start > 4 * raster.ratio ? right - 1 : Math.max(right, runningX + 1);
-    fill(raster, strip, start, stop, solid[colour] ?? 0);
-    paintedUntil = Math.max(paintedUntil, right, stop);
-  }
+  strip: Strip & { readonly left: number; readonly colour: number },
+  { from, worksFrom, to }: NodeBars,
+  bar: number,
+  palette: Palette,
+): number {
+  const [solid = 0, faint = 0] = [palette.solid[strip.colour], palette.faint[strip.colour]];
+  const right = pixelAt(raster, viewport, to[bar] ?? 0);
+  const runsFrom = worksFrom[bar] ?? 0;
+  const runningX = pixelAt(raster, viewport, runsFrom);
+  const left = Math.max(strip.left, pixelAt(raster, viewport, from[bar] ?? 0));
+  if (runningX > left) stripe(raster, strip, left, runningX, solid, faint);
+  const start = Math.max(strip.left, runningX);
+  // The pods never ran, as with a placeholder, so the bar has no solid part.
+  if (runsFrom >= (to[bar] ?? 0)) return start;
+  // A solid part that is wider than 4 CSS pixels ends one pixel early, which separates it from the
+  // next bar. A narrower one gets at least one pixel, unless an earlier bar has painted that.
+  const stop = right - start > 4 * raster.ratio ? right - 1 : Math.max(right, runningX + 1);
+  fill(raster, strip, start, stop, solid);
+  return Math.max(right, stop);
 }
 
 function pixelAt({ width }: Raster, { from, to }: Viewport, instant: number): number {

@@ -1,5 +1,7 @@
-/** The row height at which all detail is visible. */
-const fullRow = 22;
+/** The least row height at which all detail is visible. */
+const minFullRow = 22;
+/** The height at which one of many bands is visible. Eight fit the least row. */
+const fullBand = minFullRow / 8;
 const maxHeight = 560;
 const minHeight = 110;
 
@@ -11,7 +13,12 @@ export class Rows {
   readonly height: number;
   private readonly minimum: number;
 
-  constructor(readonly count: number) {
+  /** @param mostStacked  the most bands that lie above each other in a row */
+  constructor(
+    readonly count: number,
+    mostStacked: number,
+  ) {
+    const fullRow = Math.min(Math.max(minFullRow, Math.round(mostStacked * fullBand)), maxHeight);
     this.bottom = Math.max(1, count);
     this.height = Math.min(Math.max(count * fullRow, minHeight), maxHeight);
     this.minimum = Math.min(this.bottom, this.height / fullRow);

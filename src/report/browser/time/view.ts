@@ -1,3 +1,4 @@
+import type { NodeBars } from "../nodes/node-bars.js";
 import { Rows } from "../nodes/rows.js";
 
 /** The shortest period that can be shown, in ms. */
@@ -18,10 +19,10 @@ export class View {
   constructor(
     readonly end: number,
     readonly calendarStartAt: number | null,
-    nodes: number,
+    { nodes, mostStacked }: NodeBars,
   ) {
     this.to = end;
-    this.rows = new Rows(nodes);
+    this.rows = new Rows(nodes, mostStacked);
   }
 
   get isWhole(): boolean {
