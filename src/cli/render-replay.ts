@@ -29,7 +29,7 @@ export interface Overview {
 
 /** Sums up a state. `recorded` adds the pod names and pending reasons of a Kubernetes recording. */
 export function overviewOf(state: SchedulerState, recorded?: RecordedCluster): Overview {
-  const host = recorded?.host ?? builtInCallbacks();
+  const host = recorded?.host ?? builtInCallbacks(state);
   const apps = state.partitions.flatMap(({ applications }) => [...applications.rows()]);
   return {
     now: state.now,

@@ -55,7 +55,7 @@ function readSnapshot(file: string, text: string, at: Moment | undefined): Loade
   }
   const restored = restore(text);
   if (!restored.ok) throw new CommandError(errorAt(file, restored.issues[0]).message);
-  return { state: restored.state, host: builtInCallbacks() };
+  return { state: restored.state, host: builtInCallbacks(restored.state) };
 }
 
 /** Replays from the latest snapshot before `at`. */
@@ -64,7 +64,7 @@ function stateIn(recording: Recording, at: Moment | undefined): LoadedState {
   if (last === undefined) throw new Error("a recording has a beginning");
   const { state, unapplied } = replaySegment(last);
   const { cluster: recorded } = last;
-  const host = recorded?.host ?? builtInCallbacks();
+  const host = recorded?.host ?? builtInCallbacks(state, last.devices);
   const recordedAt = Math.max(state.now, recorded?.recordedUntil ?? 0);
   const warnings = recorded && at && warnOfGap(recordedAt, instantOf(at, recording));
   if (unapplied.length === 0)
