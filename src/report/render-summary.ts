@@ -7,17 +7,22 @@ import { waitCauses } from "../query/wait-causes.js";
 import { flavorRows } from "./flavor-table.js";
 import { judgedOf, type WaitPair } from "./metrics/calibration.js";
 import { hasCost } from "./metrics/preemption-cost.js";
-import { causeLabels, sharesIn, waitIn } from "./metrics/wait-split.js";
+import { causeLabels, negligibleWaitMs, sharesIn, waitIn } from "./metrics/wait-split.js";
 import { countUnfinished } from "./reported-job.js";
 import { renderShortDuration } from "./short-duration.js";
 import type { QueueSummary, RunCost, Summary } from "./summary.js";
+import { renderHours } from "./sums.js";
 import { left, percent, renderTable, right, wrap } from "./table.js";
 import { renderPeriod } from "./utilisation.js";
 import type { Waiting } from "./waiting.js";
 
 /** Renders a summary as text tables for a terminal. Equal summaries give equal text. */
 export function renderSummary(summary: Summary): string {
-  const { calibrationWarning: warning, calibrationNote: note } = summary;
+  const {
+    historyWarning,
+    calibrationWarning: warning = historyWarning,
+    calibrationNote: note,
+  } = summary;
   const lines = [
     ...(warning === undefined ? [] : [...wrap(warning), ""]),
     ...heading(summary),
@@ -77,7 +82,13 @@ function queueTable(summary: Summary): string[] {
 
 function queueRow(figures: QueueSummary): string[] {
   const { queue, displayName = queue, applications, gangs, wait, hours } = figures;
-  return [displayName, integer(applications), integer(gangs), ...waitCells(wait), integer(hours)];
+  return [
+    displayName,
+    integer(applications),
+    integer(gangs),
+    ...waitCells(wait),
+    renderHours(hours),
+  ];
 }
 
 /**
@@ -152,7 +163,7 @@ function renderUtilisation({
 
 function causeTable({ queues, total }: Summary): string[] {
   const rows = [...queues, total].flatMap((each) => {
-    if (waitIn(each) === 0) return [];
+    if (waitIn(each) < negligibleWaitMs) return [];
     const shares = sharesIn(each).map(percent);
     return [[each.displayName ?? each.queue, renderShortDuration(waitIn(each)), ...shares]];
   });
@@ -177,14 +188,14 @@ function costTable({ queues, total, resource }: Summary): string[] {
 }
 
 function flavorTable(summary: Summary): string[] {
-  const [titles, ...rows] = flavorRows(summary, integer);
+  const [titles, ...rows] = flavorRows(summary, renderHours);
   const columns = titles?.map((title, i) => (i === 0 ? left(title) : right(title)));
   return columns ? ["", ...renderTable(columns, rows)] : [];
 }
 
 function lostLine({ lost, resource }: Summary): string {
   const members = `${integer(lost.members)} ${lost.members === 1 ? "member" : "members"}`;
-  return `lost          ${integer(lost.hours)} ${resource} hours, with ${members} interrupted`;
+  return `lost          ${renderHours(lost.hours)} ${resource} hours, with ${members} interrupted`;
 }
 
 function firstJobLine(outcome: string, first: string | null): string[] {

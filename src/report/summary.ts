@@ -46,6 +46,8 @@ export interface Summary {
    * A warning that the simulated waits are far from the recorded ones. Show it before any figure.
    */
   readonly calibrationWarning?: string;
+  /** For a store that has dropped its oldest calls: a warning that says when the report begins. */
+  readonly historyWarning?: string;
   /** For a log without recorded waits: a note that says so, and whether quotas were assumed. */
   readonly calibrationNote?: string;
   /** The name of the workload. */
@@ -120,7 +122,7 @@ export interface Summary {
 
 /** The result of a simulated run, or of a recorded one, whose `seed` may be null. */
 export type ReportedRun = Omit<RunRecord, "seed" | "jobs"> &
-  Pick<Summary, "seed"> & {
+  Pick<Summary, "seed" | "historyWarning"> & {
     /** The result of each job, in the order of submission. */
     readonly jobs: readonly ReportedJob[];
   };
@@ -147,6 +149,7 @@ export function summarize(run: ReportedRun): Summary {
   const resubmitted = seed === null ? jobs.filter((job) => job.gang) : jobs;
   return {
     ...optional("calibrationWarning", warning),
+    ...optional("historyWarning", run.historyWarning),
     ...optional("calibrationNote", run.calibrationNote),
     workload,
     profile,

@@ -14,3 +14,8 @@ export function roundRatio(part: number): number {
 export function hoursOf(work: number, unit: number): number {
   return Math.round(work / unit / 36_000) / 100;
 }
+
+/** Formats resource hours: `12,345`, or with two digits below 10, so that a short run has some. */
+export function renderHours(hours: number): string {
+  return (hours < 10 ? Number(hours.toPrecision(2)) : Math.round(hours)).toLocaleString("en-US");
+}

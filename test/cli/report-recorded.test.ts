@@ -16,8 +16,8 @@ const noon = Date.parse("2026-01-31T12:00:00Z");
 const hour = 3_600_000;
 
 /** A scheduler that has run something for two hours before its store was cleaned. */
-function cleanedStore(): string {
-  const path = join(folder.path, "pool.db");
+function cleanedStore(name = "pool.db"): string {
+  const path = join(folder.path, name);
   const clock = new ManualClock(noon);
   const open = () =>
     new Scheduler(
@@ -35,6 +35,24 @@ function cleanedStore(): string {
   second.submit([{ ...ended, applicationID: "early", allocationKey: "e-1" }]);
   clock.setTo(noon + 5 * hour);
   second.submit([aNode("n2", "gpu=4")]);
+  return path;
+}
+
+/** The store of a pool that has run some jobs on two devices. With `error`, they all fail. */
+async function poolStore(name: string, jobs, type = "gpu", options = {}, error?: string) {
+  const [path, clock] = [join(folder.path, name), new ManualClock(noon)];
+  const start = ({ data }) =>
+    new Promise((resolve, reject) =>
+      clock.after(data * 60_000, () => (error ? reject(new Error(error)) : resolve(null))),
+    );
+  const machines = [{ name: "m1", capacity: { [type]: 2 } }];
+  const pool = await openPool({ machines, clock, start, store: sqliteStore(path), ...options });
+  for (const [at, amount, data] of jobs) {
+    await clock.runTo(noon + at * 60_000);
+    await pool.submit({ each: { [type]: amount }, data });
+  }
+  await clock.runTo(noon + 10 * hour);
+  await pool.close();
   return path;
 }
 
@@ -144,7 +162,47 @@ applications:
     expect([[...columns.jobSubmitted], [...columns.jobWait]]).toEqual([[-2 * hour], [0]]);
   });
 
+  test("says when it begins, but only if the store has dropped calls", async () => {
+    const page = join(folder.path, "begins.html");
+    const warningsOf = (path) => [
+      ganger("report", path, "--out", page, "--force").stdout,
+      pageIn(page).head.summary.historyWarning ?? "",
+    ];
+    for (const text of warningsOf(cleanedStore("begins.db")))
+      expect(text).toMatch(/^This report begins at 2026-01-31T14:00/);
+    for (const text of warningsOf(await poolStore("whole.db", [[0, 1, 10]])))
+      expect(text).not.toContain("begins at");
+  });
+
+  // Each job has the minute of its submission, its GPUs, and the minutes that it runs.
+  const mix = [
+    [0, 1, 10],
+    [1, 1, 30],
+    [15, 0.6, 45],
+    [35, 0.6, 120],
+    [40, 0.3, 120],
+    [45, 1, 10],
+  ];
   test.each([
+    ["gpu", {}],
+    ["amd.com/gpu", { devices: ["amd.com/gpu"], keepEnded: 0 }],
+  ])("and replay accept a pool with whole and shared units of %s", async (type, options) => {
+    const path = await poolStore(`${type.length}.db`, mix, type, options);
+    const results = [ganger("report", path, "--out", `${path}.html`), ganger("replay", path)];
+    expect(results).toMatchObject([0, 0].map((code) => ({ code, stderr: "" })));
+  });
+
+  test("of a pool names the exception of a long error, and has no zero for a short run", async () => {
+    const exception = `torch.OutOfMemoryError: CUDA out of memory. ${"Tried to allocate. ".repeat(28)}`;
+    const error = `exit 1: ${" 10%|#|\r".repeat(20)}\nTraceback\n\x1b[1;31m${exception}\x1b[0m`;
+    const path = await poolStore("error.db", [[0, 1, 6]], "gpu", {}, error);
+    const { stdout } = ganger("report", path, "--out", `${path}.html`);
+    expect(pageIn(`${path}.html`).head.reasons[0]).toMatch(/\| … torch.OutOfMemoryError: CUDA out/);
+    expect(stdout).toContain("lost          0.1 gpu hours");
+  });
+
+  test.each([
+    [["src"], "holds no store or recording"],
     [[], "missing required argument 'file'"],
     [["a", "b"], "too many arguments"],
     [["none.db"], "cannot read none.db: there is no such file"],

@@ -74,6 +74,12 @@ function around(small: number, large: number): Waits[] {
   return [-1, 0, 1].map((offset) => ({ small: small + offset, large: large + offset }));
 }
 
+test("a change that rounding would hide is given by its size", () => {
+  expect(verdict(["a", around(1630, 20)], ["b", around(1600, 20)])).toContain(
+    "jobs up to 1 gpu (by 30 min, from 1.1 d)",
+  );
+});
+
 test("a trade-off is stated, and has no winner", () => {
   expect(verdict(["a", around(50, 20)], ["b", around(10, 40)])).toBe(
     "b against a: the mean wait falls by 10 min (29 %). " +

@@ -12,7 +12,7 @@ import type { Theme } from "./theme.js";
 export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): void {
   const { summary, beginsAt, origin, warnings = [] } = head;
   const { workload, nodes, capacity, resource, profile, startGate, seed } = summary;
-  const caveats = [summary.calibrationWarning ?? []].flat();
+  const caveats = [summary.calibrationWarning ?? summary.historyWarning ?? []].flat();
   const note = summary.calibrationNote;
   const facts = [
     `${renderPlural(nodes, "node")} with ${renderCount(capacity)} ${resource}`,

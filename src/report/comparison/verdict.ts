@@ -236,9 +236,10 @@ function listLargest(changes: readonly Change[]): string {
   return join(items);
 }
 
-/** Formats a change as in `queue root.a (5 min to 15 min)`. */
-function renderChange({ name, before, after }: Change): string {
-  return `${name} (${[before, after].map(renderShortDuration).join(" to ")})`;
+/** Formats a change as in `queue root.a (5 min to 15 min)`, or `(by 20 min, from 1.1 d)`. */
+function renderChange({ name, before, after, mean }: Change): string {
+  const [from, to, size] = [before, after, Math.abs(mean)].map(renderShortDuration);
+  return from === to ? `${name} (by ${size}, from ${from})` : `${name} (${from} to ${to})`;
 }
 
 function join(items: readonly string[]): string {

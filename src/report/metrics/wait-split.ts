@@ -26,6 +26,9 @@ export function waitIn(causes: WaitCauses): number {
   return sumOf(waitCauses.map((cause) => timeIn(causes, cause)));
 }
 
+/** A shorter wait is shown without a cause, because a real pool takes a moment to start any job. */
+export const negligibleWaitMs = 1000;
+
 /** The share of each of `waitCauses` in the whole wait; null for a cause without any. */
 export function sharesIn(causes: WaitCauses): (number | null)[] {
   return waitCauses.map((cause) => timeIn(causes, cause) / waitIn(causes) || null);

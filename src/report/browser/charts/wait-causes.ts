@@ -1,7 +1,7 @@
 import { waitCauses } from "../../../query/wait-causes.js";
 import type { WaitCauses } from "../../../sim/run/run-record.js";
 import { timeIn } from "../../../sim/run/wait-split.js";
-import { causeLabels, sharesIn, waitIn } from "../../metrics/wait-split.js";
+import { causeLabels, negligibleWaitMs, sharesIn, waitIn } from "../../metrics/wait-split.js";
 import type { Columns } from "../../page/page-data.js";
 import type { Summary } from "../../summary.js";
 import { causeHues, hueName } from "../colours.js";
@@ -50,7 +50,7 @@ export function causeChart(
 /** Shows why the jobs of each queue waited, longest total first. Hidden if no job waited. */
 export function fillCauses(host: HTMLElement, { queues, total }: Summary): void {
   const waiting = [total, ...(queues.length > 1 ? queues : [])]
-    .filter((each) => waitIn(each) > 0)
+    .filter((each) => waitIn(each) >= negligibleWaitMs)
     .sort((a, b) => waitIn(b) - waitIn(a));
   if (waiting.length === 0) return;
   const rows = waiting.map((each) => [
@@ -70,7 +70,7 @@ const jobLabels = { ...causeLabels, clusterFull: "too little free for it" };
 export function describeWait({ jobWait, jobWaitSplit }: Columns, job: number): string {
   return waitCauses
     .map((cause, i) => ({ cause, ms: jobWaitSplit[i * jobWait.length + job] ?? 0 }))
-    .filter(({ ms }) => ms > 0)
+    .filter(({ cause, ms }) => ms >= (cause === "other" ? negligibleWaitMs : 1))
     .sort((a, b) => b.ms - a.ms)
     .map(({ cause, ms }) => `${jobLabels[cause]} ${renderTime(ms)}`)
     .join(", ");

@@ -135,7 +135,9 @@ function jobFilter({ head, columns }: PageData, bars: NodeBars): TablePlan["filt
     // Otherwise, a search for the job 12 would list all jobs of gpu-12, and "one" all that are done.
     const begins = (text: string) => text.toLowerCase().startsWith(words);
     const [users, nodes] = [head.users.map(has), head.nodes.map(begins)];
-    const [ends, reasons] = [outcomes.map(begins), head.reasons.map(has)];
+    // A pool calls a job that is done "succeeded".
+    const ends = outcomes.map((end) => begins(end) || (end === "done" && begins("succeeded")));
+    const reasons = head.reasons.map(has);
     const namesNode = nodes.includes(true);
     return (job) =>
       has(head.jobs[job] ?? "") ||

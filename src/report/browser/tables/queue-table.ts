@@ -1,4 +1,5 @@
 import type { PageData } from "../../page/page-data.js";
+import { renderHours } from "../../sums.js";
 import { renderCount, renderQuantity, renderQueue, renderTime } from "../format.js";
 import { type Column, Table } from "./table.js";
 
@@ -44,7 +45,7 @@ export function fillQueueTable(host: HTMLElement, { head }: PageData): void {
       figure("median wait", ({ wait }) => wait?.p50 ?? null, renderTime),
       figure("p95 wait", ({ wait }) => wait?.p95 ?? null, renderTime),
       figure("longest wait", ({ wait }) => wait?.max ?? null, renderTime),
-      figure(`${short} hours`, (queue) => queue.hours, renderCount),
+      figure(`${short} hours`, (queue) => queue.hours, renderHours),
       figure("guaranteed", ({ queue }) => bounds.get(queue)?.guaranteed ?? null, amount),
       figure("max", ({ queue }) => bounds.get(queue)?.max ?? null, amount),
     ],

@@ -1,6 +1,7 @@
 import { flavorRows } from "../../flavor-table.js";
 import { hasCost } from "../../metrics/preemption-cost.js";
 import type { Summary } from "../../summary.js";
+import { renderHours } from "../../sums.js";
 import { renderPeriod } from "../../utilisation.js";
 import { make } from "../dom.js";
 import { renderCount, renderQueue, renderShare, renderTime } from "../format.js";
@@ -18,7 +19,7 @@ export function fillPartitions(host: HTMLElement, { utilisation: { window } }: S
 
 /** Shows the usage of each flavor, if there are any. */
 export function fillFlavors(host: HTMLElement, summary: Summary): void {
-  const [titles, ...rows] = flavorRows(summary, (amount) => renderCount(Math.round(amount)));
+  const [titles, ...rows] = flavorRows(summary, renderHours);
   const named = rows.map(([queue = "", ...hours]) => [renderQueue(queue), ...hours]);
   if (titles !== undefined) host.append(plainTable(titles, named));
 }
