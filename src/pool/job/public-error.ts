@@ -8,7 +8,7 @@ import type { Attempt } from "./member.js";
 /** Why a job is in its state. */
 export interface Reason {
   readonly why: string;
-  /** The same without a member's output. Absent if `why` has no error, or is from ganger 0.17. */
+  /** The same without a member's output. Absent if `why` has none, or is from ganger 0.17. */
   readonly publicWhy?: string | undefined;
 }
 
@@ -25,7 +25,8 @@ export function reasonOf(
   error: string,
   render: (error: string) => string,
 ): Reason {
-  return { why: render(error), publicWhy: render(publicErrorOf(attempt, error)) };
+  const [why, publicWhy] = [render(error), render(publicErrorOf(attempt, error))];
+  return publicWhy === why ? { why } : { why, publicWhy };
 }
 
 /** The public form of a reason of the job `id`. */
