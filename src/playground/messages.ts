@@ -95,6 +95,8 @@ export interface Inspection {
   readonly explanation: string | undefined;
   /** The job runs with its minimum, and the explanation is that of its surplus members. */
   readonly isSurplus: boolean;
+  /** The job is no longer pending, and only waits for the release of its placeholders. */
+  readonly isReplacing: boolean;
   /** The selected job's likely start, from what the scheduler knows at this step. */
   readonly forecast: string | undefined;
   readonly offers: readonly Offer[];

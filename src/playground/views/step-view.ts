@@ -16,6 +16,7 @@ interface Actions {
 export function showStep(page: PageData, at: Millis, step: Inspection, actions: Actions): void {
   const { pending, nodes, queues, messages, job } = step;
   const focused = document.activeElement;
+  const chartBottom = find("timeline").getBoundingClientRect().bottom;
   const indexes = new Map(page.head.jobs.map((id, index) => [id, index]));
   const jobButton = (id: string): HTMLElement =>
     button(id, () => actions.select(id), {
@@ -33,6 +34,18 @@ export function showStep(page: PageData, at: Millis, step: Inspection, actions: 
   find("job").replaceChildren(...describeJob(page, at, step, actions));
   // The pressed button has been replaced, and the keyboard continues at its result.
   if (focused?.isConnected === false) find("job").focus();
+  keepChartAt(chartBottom);
+}
+
+/** Keeps the chart under the pointer, although the text above it has changed its height. */
+function keepChartAt(bottom: number): void {
+  const chart = find("timeline");
+  const shift = (): number => chart.getBoundingClientRect().bottom - bottom;
+  chart.style.paddingTop = "";
+  if (!chart.matches(":hover")) return;
+  scrollBy(0, shift());
+  // The page cannot scroll above its top, so padding makes up the rest.
+  chart.style.paddingTop = `${Math.max(0, -shift())}px`;
 }
 
 function fillList<Item>(
@@ -82,9 +95,10 @@ function messageRow({ from, summary, json }: Message): HTMLElement {
 function describeJob(
   page: PageData,
   at: Millis,
-  { job, isBackingOff, hasTimedOut, explanation, isSurplus, forecast, offers }: Inspection,
+  step: Inspection,
   actions: Actions,
 ): (HTMLElement | string)[] {
+  const { job, isBackingOff, hasTimedOut, explanation, isSurplus, forecast, offers } = step;
   const times = findJob(page, job);
   if (job === undefined || times === undefined) return [];
   const { submittedAt, startedAt, endedAt } = times;
@@ -101,7 +115,8 @@ function describeJob(
   const remedies = offers
     .filter(({ input, until }) => (input ?? until) !== undefined)
     .map((offer) => button(offer.label, () => actions.accept(offer)));
-  const why = isSurplus ? `“${job}” runs. Why its surplus members wait` : `Why “${job}” waits`;
+  let why = isSurplus ? `“${job}” runs. Why its surplus members wait` : `Why “${job}” waits`;
+  if (step.isReplacing) why = `“${job}” is replacing its placeholders`;
   return [
     make("h3", {}, explanation ? why : `“${job}” ${state}`),
     explanation ? make("p", { id: "explanation" }, explanation) : "",

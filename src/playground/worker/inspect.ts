@@ -60,6 +60,7 @@ export function inspect(run: RecordedRun, step: number, job: string | undefined)
     hasTimedOut: job !== undefined && hasTimedOut(run, step, job),
     explanation: explanation && renderExplanation(explanation),
     isSurplus: explanation?.obstacle?.surplus !== undefined,
+    isReplacing: explanation !== undefined && !pending.includes(explanation.applicationID),
     forecast: explanation && describeStart(state, host, explanation.applicationID),
     offers: (explanation?.remedies ?? []).map(({ changes }) => {
       const label = changes
