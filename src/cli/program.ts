@@ -261,7 +261,7 @@ function addWorkloadOptions(command: Command): void {
         "by +, such as 64xgpu=8,memory=512Gi,rack:16 (16 nodes per rack)",
     )
     .option("--columns <mapping>", "table columns, such as submit=time,run=duration,gpu=num_gpus")
-    .option("--resource <name>", "what the results of a table count (default: gpu, else vcore)")
+    .option("--resource <name>", "what results count (default: an accelerator, else vcore)")
     .option("--run-time <duration>", "run time of a manifest's pods, unless they have finished")
     .option(
       "--since <time>",

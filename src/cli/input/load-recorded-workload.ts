@@ -5,10 +5,10 @@ import type { WorkloadRead } from "../../sim/workload-read.js";
 import { type Recording, readRecording, replaySegment } from "./recording.js";
 
 /** Reads the folder of `ganger kubernetes --record` as a workload. */
-export function loadRecordedWorkload(directory: string): WorkloadRead {
+export function loadRecordedWorkload(directory: string, resource?: string): WorkloadRead {
   const read = readRecording(directory, { kind: "recording" }, replayAll);
   if (!read.ok) return read;
-  const loaded = workloadOfRecording(read.answer);
+  const loaded = workloadOfRecording(read.answer, resource);
   if (!loaded.ok) return { ok: false, message: `${directory}: ${loaded.message}` };
   return { ...loaded, warnings: (loaded.warnings ?? []).map((text) => `${directory}: ${text}`) };
 }

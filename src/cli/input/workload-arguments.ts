@@ -12,7 +12,7 @@ export interface WorkloadArguments {
   readonly nodes?: string | undefined;
   /** The column mapping of a table. */
   readonly columns?: string | undefined;
-  /** The resource that the results of a table count. */
+  /** The resource that results count. */
   readonly resource?: string | undefined;
   /** How long each pod of a manifest runs. */
   readonly runTime?: Millis | undefined;

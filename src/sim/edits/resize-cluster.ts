@@ -23,7 +23,8 @@ import {
 import { renderAmount } from "../../query/render-amount.js";
 import { DomainNumbering } from "../domains.js";
 import { flavorsOf } from "../flavors.js";
-import { gpuModelOf, hasGpus, isPartitionAttribute, partitionsOf } from "../logs/partitions.js";
+import { gpuModelOf, isPartitionAttribute, partitionsOf } from "../logs/partitions.js";
+import { hasAccelerators } from "../main-resource.js";
 import { plural } from "../row-account.js";
 import type { MemberPlan, NodePlan, Workload } from "../workload.js";
 
@@ -56,11 +57,13 @@ export function addNodes(workload: Workload, added: number | readonly NewNode[])
     const partitions = Object.keys(attributes).filter(isPartitionAttribute);
     const inPartitions = (node: NodePlan): boolean =>
       partitions.every((key) => node.attributes?.[key]);
-    // True for `gpu=0`: `hasGpus` looks only at the keys, so it holds until the zeros are removed.
-    const wantsNoGpus = hasGpus(capacity) && !hasGpus(withoutZeros(capacity));
+    // True for `gpu=0`: `hasAccelerators` looks only at the keys, even if their amount is zero.
+    const wantsNoGpus = hasAccelerators(capacity) && !hasAccelerators(withoutZeros(capacity));
     const model =
       named ??
-      candidates.find((node) => inPartitions(node) && !(wantsNoGpus && hasGpus(node.capacity))) ??
+      candidates.find(
+        (node) => inPartitions(node) && !(wantsNoGpus && hasAccelerators(node.capacity)),
+      ) ??
       candidates.find(inPartitions) ??
       largest;
     if (i === 0 || named !== plans[i - 1]?.model) {
@@ -128,7 +131,8 @@ export function nodeFinder(workload: Workload): (group: MemberPlan) => NodePlan 
     // How many members fit on a node, with a fraction.
     const membersOn = ({ capacity }: NodePlan): number =>
       Math.min(...typesOf(size).map((type) => amountOf(capacity, type) / amountOf(size, type)));
-    const wastes = ({ capacity }: NodePlan): number => Number(hasGpus(capacity) && !hasGpus(size));
+    const wastes = ({ capacity }: NodePlan): number =>
+      Number(hasAccelerators(capacity) && !hasAccelerators(size));
     return kinds
       .filter((node) => membersOn(node) >= 1)
       .sort((a, b) => wastes(a) - wastes(b) || membersOn(b) - membersOn(a))[0];

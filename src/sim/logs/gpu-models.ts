@@ -1,8 +1,9 @@
+import { hasAccelerators } from "../main-resource.js";
 import { textIn } from "./cells.js";
 import type { Column } from "./columns.js";
 import type { Row } from "./csv.js";
 import type { LoggedJob } from "./job-log.js";
-import { hasGpus, type Partitions } from "./partitions.js";
+import type { Partitions } from "./partitions.js";
 import { findGpuType } from "./slurm/tres.js";
 
 const slurmColumn = /^(?:alloc|req)[tg]res$/i;
@@ -29,7 +30,7 @@ export function gpuModelReader({ fields }: Row): (row: Row) => string | undefine
 export function pooledModels(jobs: readonly LoggedJob[], partitions: Partitions): string[] {
   const pools = new Map<object, Set<string>>();
   for (const job of jobs) {
-    const usesGpus = job.gpuModel && hasGpus(job.size);
+    const usesGpus = job.gpuModel && hasAccelerators(job.size);
     if (usesGpus)
       pools
         .getOrInsertComputed(partitions.packerFor(job), () => new Set<string>())

@@ -10,7 +10,14 @@
 import { amountOf, resourcesOf, typesOf } from "../../core/model/resources/resources.js";
 import { clusterCapacityOf, findFitError } from "../fit.js";
 import { plural, RowTally } from "../row-account.js";
-import { type Job, jobSize, modelLabel, type NodePlan, type Workload } from "../workload.js";
+import {
+  type Job,
+  jobSize,
+  modelLabel,
+  type NodePlan,
+  unitOf,
+  type Workload,
+} from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
 import { hasColumns } from "./csv.js";
 import { catchInputError, InputError } from "./input-error.js";
@@ -18,6 +25,7 @@ import { maxJobs, minRunTimeMs, tooManyJobs, UniqueNames } from "./job-log.js";
 import { missingNodes } from "./nodes.js";
 import { forEachOpenbRow, type OpenbRow } from "./openb-nodes.js";
 import { affinityTags } from "./partitions.js";
+import type { TableOptions } from "./read-table.js";
 import { withAccount } from "./workload-of-log.js";
 
 /** The columns that every pod list has. Those of the times and `gpu_spec` are optional. */
@@ -38,10 +46,11 @@ export function isOpenb(text: string): boolean {
  */
 export function readOpenb(
   text: string,
-  { nodes }: { readonly nodes: readonly NodePlan[] | undefined },
+  { nodes, resource = "gpu" }: Pick<TableOptions, "nodes" | "resource">,
 ): WorkloadRead {
   if (nodes === undefined) return { ok: false, message: missingNodes("the trace's node list") };
   const capacity = clusterCapacityOf(nodes);
+  const unit = unitOf({ resource, devices: "gpu" });
   const tags = new Map<string, Tags>();
   const ids = new UniqueNames("#");
   const tally = new RowTally();
@@ -58,18 +67,18 @@ export function readOpenb(
     const job = readPod(row, logEnd, (models) => tags.getOrInsertComputed(models, tagsFor));
     const size = jobSize(job);
     const runsForMs = job.groups[0]?.runsForMs ?? 0;
-    const gpuHours = (amountOf(size, "gpu") * runsForMs) / 1000 / hour;
+    const hours = (amountOf(size, resource) * runsForMs) / unit / hour;
     const misfit = findFitError(job.id, job.groups, capacity);
-    if (misfit !== undefined) tally.skip("too-large", `line ${row.line}: ${misfit}`, gpuHours);
+    if (misfit !== undefined) tally.skip("too-large", `line ${row.line}: ${misfit}`, hours);
     else if (typesOf(size).length === 0) tally.skip("no-resources", row.line);
     else {
       const id = ids.take(job.id);
       if (id !== job.id) tally.adjust("repeated-id", row.line);
       const lacks = (name: string): boolean => logEnd > 0 && row.text(name) === "";
-      if (lacks("creation_time")) tally.adjust("before-log", row.line, gpuHours);
-      else if (lacks("deletion_time")) tally.adjust("still-running", row.line, gpuHours);
+      if (lacks("creation_time")) tally.adjust("before-log", row.line, hours);
+      else if (lacks("deletion_time")) tally.adjust("still-running", row.line, hours);
       // `readPod` has raised a run time of zero or less to this minimum.
-      if (runsForMs === minRunTimeMs) tally.adjust("zero-run-time", row.line, gpuHours);
+      if (runsForMs === minRunTimeMs) tally.adjust("zero-run-time", row.line, hours);
       jobs.push({ ...job, id });
     }
   };
@@ -77,7 +86,7 @@ export function readOpenb(
     // The first pass gets a tally of its own, so that no row is counted twice.
     forEachOpenbRow(text, header, new RowTally(), scanRow);
     forEachOpenbRow(text, header, tally, addJob);
-    return withAccount(workloadOf(jobs, nodes), tally);
+    return withAccount(workloadOf(jobs, nodes, resource), tally);
   });
 }
 
@@ -134,7 +143,7 @@ function tagsFor(models: string): Tags {
   return affinityTags([[allowed]]);
 }
 
-function workloadOf(jobs: readonly Job[], nodes: readonly NodePlan[]): Workload {
+function workloadOf(jobs: readonly Job[], nodes: readonly NodePlan[], resource: string): Workload {
   const queues = [{ name: "pods", applicationSortPolicy: "fifo" }] as const;
   const root = { name: "root", parent: true, submitAcl: "*", queues };
   const servers = plural(nodes.length, "server");
@@ -144,7 +153,7 @@ function workloadOf(jobs: readonly Job[], nodes: readonly NodePlan[]): Workload 
     config: { partitions: [{ name: "default", nodeSort, root }] },
     nodes,
     jobs,
-    resource: "gpu",
+    resource,
     devices: "gpu",
   };
 }

@@ -18,6 +18,8 @@ const keepFields = "awk '!/^ *;/ && NF > 18 { NF = 18; $1 = $1 } 1' FILE";
 export interface SwfOptions {
   /** The nodes of the cluster. Default: those of the header, with its processors as cores. */
   readonly nodes?: readonly NodePlan[] | undefined;
+  /** The resource that results count, for `--resource`. @internal */
+  readonly resource?: string | undefined;
 }
 
 /** Whether a text is an SWF log. The rows of a table can also start with a semicolon. */
@@ -39,7 +41,8 @@ export function readSwf(text: string, options: SwfOptions = {}): WorkloadRead {
   return catchInputError(() => {
     refuseTooManyJobs(lines);
     forEachRecord(lines, jobs.tally, (line, values) => jobs.add(line, values));
-    return workloadOf({ title, originAt, jobs: jobs.list, tally: jobs.tally, warnings: [] }, nodes);
+    const log = { title, originAt, jobs: jobs.list, tally: jobs.tally, warnings: [] };
+    return workloadOf(log, nodes, options.resource);
   });
 }
 

@@ -1,12 +1,15 @@
 import { ascending } from "../../core/base/order.js";
+import { isAccelerator } from "../../core/model/partition/default-node-sort.js";
 import { type Resources, typesOf } from "../../core/model/resources/resources.js";
-import { renderPercent } from "../../query/render-amount.js";
+import { renderPercent, withoutFlavor } from "../../query/render-amount.js";
 import { type Html, html } from "./html.js";
 
-/** Lists the types of some resources: GPUs, which users look for, then cores, memory and the rest. */
+/** Lists the types of some resources: accelerators first, then cores, memory and the rest. */
 export function gpusFirst(resources: Resources): string[] {
   const rank = (type: string): number =>
-    ["gpu", "vcore", "memory", ""].findIndex((part) => type.includes(part));
+    isAccelerator(withoutFlavor(type))
+      ? -1
+      : ["vcore", "memory", ""].findIndex((part) => type.includes(part));
   return typesOf(resources).toSorted(ascending(rank));
 }
 

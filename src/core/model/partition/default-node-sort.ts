@@ -3,7 +3,7 @@ import type { Choices } from "../profile/profile.js";
 import { isSame } from "../resources/resources.js";
 import type { NodeSort } from "./partition.js";
 
-/** The resource types that the default node sort of `packsAccelerators` packs first. */
+/** The known accelerators. The default node sort of `packsAccelerators` packs them first. */
 export const acceleratorTypes: readonly string[] = Object.freeze([
   "amd.com/gpu",
   "aws.amazon.com/neuron",
@@ -14,6 +14,11 @@ export const acceleratorTypes: readonly string[] = Object.freeze([
   "nvidia.com/gpu",
   "tpu",
 ]);
+
+/** Whether a type ends in one of `acceleratorTypes`, as another vendor's `example.com/gpu` does. */
+export function isAccelerator(type: string): boolean {
+  return acceleratorTypes.some((name) => type.endsWith(name));
+}
 
 const spreading: NodeSort = Object.freeze({
   policy: "fair",

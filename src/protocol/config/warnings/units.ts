@@ -1,3 +1,4 @@
+import { isAccelerator } from "../../../core/model/partition/default-node-sort.js";
 import { withoutFlavor } from "../../../query/render-amount.js";
 import { clip } from "../../issue.js";
 import type { AmountDraft, AmountsDraft, PartitionDraft } from "../draft.js";
@@ -48,7 +49,7 @@ function oddUnitOf({ type, text, parsed }: AmountDraft): string | undefined {
   if (resource === "memory") {
     return parsed.quantity < mebibyte ? `${shown} is less than 1Mi: the unit is bytes` : undefined;
   }
-  const isPieces = resource === "vcore" || /gpu/i.test(resource);
+  const isPieces = resource === "vcore" || isAccelerator(resource.toLowerCase());
   if (isPieces && /[KMGTPE]i?\s*$/.test(text)) return `${shown} has a memory suffix`;
   const isMuch = resource === "vcore" && parsed.quantity >= manyCores;
   return isMuch ? `${shown} is in whole cores` : undefined;

@@ -37,7 +37,7 @@ export interface Replayed {
 }
 
 /** Builds the workload, or an error if there is no usable node or no job that fits the nodes. */
-export function workloadOfRecording(replayed: Replayed): WorkloadRead {
+export function workloadOfRecording(replayed: Replayed, counted?: string): WorkloadRead {
   const { pods, first, last, cluster } = replayed;
   const startAt = first.now;
   const used = new Set(pods.map(({ nodeID }) => nodeID));
@@ -80,7 +80,7 @@ export function workloadOfRecording(replayed: Replayed): WorkloadRead {
     });
   };
   const recorded = jobsOf(pods, { startAt, endAt: last.now, tagsOf });
-  const resource = mainResource(typesOn(nodes));
+  const resource = counted ?? mainResource(typesOn(nodes));
   const tally = new RowTally();
   const jobs = keepFitting(recorded.jobs, nodes, resource, tally);
   const kept = new Set(nodes.map(({ id }) => id));
