@@ -14,7 +14,7 @@ export default defineConfig({
     exclude: [
       "test/browser/**",
       "test/kubernetes/{autoscaling,live,operations,spark}/**",
-      "test/{machines,package}/**",
+      "test/{machines,package,site}/**",
     ],
     // A build that `AGAINST` names needs no transformation, and runs faster without it.
     server: { deps: { external: process.env.AGAINST ? [/\/dist\//] : [] } },

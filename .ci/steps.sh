@@ -58,7 +58,7 @@ step_lint() {
 
 step_workflow() { need actionlint && actionlint .github/workflows/*.yml; }
 
-step_site() { npm run docs; }
+step_site() { npm run test:site; }
 
 step_start() { npm start; }
 

@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directory: /
+    directories: [/, /.vitepress]
     schedule:
       interval: monthly
     # The ranges in package.json also bind users, so they change only if they exclude the update.
