@@ -197,6 +197,17 @@ describe("on nodes of several kinds", () => {
     },
   );
 
+  test("--node with only cores is a CPU node beside TPUs too", async () => {
+    const input = [
+      folder.file("tpu.csv", `tpu,vcore\n${"0,32\n".repeat(3)}1,0\n`),
+      "--columns=submit=0,run=3600,tpu=tpu,vcore=vcore",
+      "--nodes=1xtpu=4,vcore=32+1xvcore=32",
+    ];
+    expect(await sizings(...input, ...target, "--node=vcore=32")).toMatchObject([
+      { nodeChange: "adds 1 node of 32 vcore" },
+    ]);
+  });
+
   test.each(["vcore=32", "node-2"])("--node %s is a CPU node", async (node) => {
     const input = mixed("0,32,cpu,\n".repeat(3), partitions);
     expect(await sizings(...input, ...target, `--node=${node}`)).toMatchObject([

@@ -1,15 +1,13 @@
 import { ascending } from "../../core/base/order.js";
 import { isAccelerator } from "../../core/model/partition/default-node-sort.js";
 import { type Resources, typesOf } from "../../core/model/resources/resources.js";
-import { renderPercent, withoutFlavor } from "../../query/render-amount.js";
+import { renderPercent } from "../../query/render-amount.js";
 import { type Html, html } from "./html.js";
 
 /** Lists the types of some resources: accelerators first, then cores, memory and the rest. */
 export function gpusFirst(resources: Resources): string[] {
   const rank = (type: string): number =>
-    isAccelerator(withoutFlavor(type))
-      ? -1
-      : ["vcore", "memory", ""].findIndex((part) => type.includes(part));
+    isAccelerator(type) ? -1 : ["vcore", "memory", ""].findIndex((part) => type.includes(part));
   return typesOf(resources).toSorted(ascending(rank));
 }
 

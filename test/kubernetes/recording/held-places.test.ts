@@ -45,6 +45,7 @@ test("a simulation does not count a stand-in as a pod", async () => {
   expect([code, stdout]).toEqual([0, expect.stringContaining("#lost-0")]);
   const { done, total } = JSON.parse(ganger("simulate", path, "--json").stdout);
   expect([done, total.gangs]).toEqual([1, 1]);
+  expect(ganger("simulate", path, "--resource=pods").stdout).toContain("pods hours");
 });
 
 test("a replay knows the labels of a place that is older than the recording", async () => {

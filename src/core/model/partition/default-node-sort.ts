@@ -15,9 +15,12 @@ export const acceleratorTypes: readonly string[] = Object.freeze([
   "tpu",
 ]);
 
-/** Whether a type ends in one of `acceleratorTypes`, as another vendor's `example.com/gpu` does. */
+/**
+ * Whether a type ends in one of `acceleratorTypes`, as another vendor's `example.com/gpu` does, or
+ * is a flavor of such a type, as `gpu@fast` is.
+ */
 export function isAccelerator(type: string): boolean {
-  return acceleratorTypes.some((name) => type.endsWith(name));
+  return acceleratorTypes.some((name) => type.endsWith(name) || type.includes(`${name}@`));
 }
 
 const spreading: NodeSort = Object.freeze({
