@@ -18,6 +18,7 @@ import { generatePostponed } from "./postponed.js";
 import { generatePredicted } from "./predicted.js";
 import { generateRepairs } from "./repairs.js";
 import { generateReservedQuota } from "./reserved-quota.js";
+import { generateSharedSweep } from "./shared-sweep.js";
 import { generateSpark } from "./spark.js";
 import { generateStreams } from "./streams.js";
 import { generateSurplus } from "./surplus.js";
@@ -45,6 +46,7 @@ export const focusedKinds: Record<string, (seed: number) => Scenario> = {
   repairs: generateRepairs,
   reservedQuota: generateReservedQuota,
   saturated: (seed) => generateLong(seed, 24, ["saturated"]).scenario,
+  sharedSweep: generateSharedSweep,
   spark: generateSpark,
   streams: generateStreams,
   surplus: generateSurplus,
