@@ -5,8 +5,8 @@ import { amountOf } from "../core/model/resources/resources.js";
 interface DeviceOptions {
   /** The amount that represents one whole device. Default 1000. */
   readonly size?: Quantity;
-  /** By index: a device with a lower rank is chosen first, and one with Infinity never. Default 0. */
-  readonly ranks?: ReadonlyMap<number, number>;
+  /** By index: a member gets a device of a lower rank first, and one of Infinity never. Default 0. */
+  readonly ranksOf?: (member: AskedMember) => ReadonlyMap<number, number>;
 }
 
 /** After so many dead ends, members that have not been arranged are taken not to fit. */
@@ -18,7 +18,7 @@ const maxSteps = 200;
  */
 export class Devices {
   private readonly size: Quantity;
-  private readonly ranks: DeviceOptions["ranks"];
+  private readonly ranksOf: DeviceOptions["ranksOf"];
   private readonly left: Quantity[];
   private readonly unassigned: AskedMember[] = [];
 
@@ -26,12 +26,11 @@ export class Devices {
     private readonly type: ResourceType,
     { total, members }: Site,
     without?: AskedMember,
-    { size = 1000, ranks }: DeviceOptions = {},
+    { size = 1000, ranksOf }: DeviceOptions = {},
   ) {
     this.size = size;
-    this.ranks = ranks;
+    this.ranksOf = ranksOf;
     this.left = new Array<Quantity>(Math.floor(amountOf(total, type) / size)).fill(size);
-    for (const [at, rank] of ranks ?? []) if (rank === Infinity) this.left[at] &&= 0;
     const outdated: AskedMember[] = [];
     for (const member of members) {
       const wanted = this.wantedBy(member);
@@ -80,23 +79,23 @@ export class Devices {
 
   /**
    * Lists the choices of a member: whole devices or, for a fraction, single ones, by rank and the
-   * fullest first. One device of each fill level is enough, because equally full ones fit the same
+   * fullest first. One device of each rank and fill level is enough, because those fit the same
    * members.
    */
   private choicesFor(member: AskedMember): (readonly number[])[] {
     const { left, size } = this;
     const wanted = this.wantedBy(member);
-    if (wanted < size) {
-      const rankOf = (at: number): number => this.ranks?.get(at) ?? 0;
-      return [...left.keys()]
-        .filter((at) => (left[at] ?? 0) >= wanted)
-        .sort((a, b) => rankOf(a) - rankOf(b) || (left[a] ?? 0) - (left[b] ?? 0))
-        .filter((at, i, sorted) => left[at] !== left[sorted[i - 1] ?? -1])
-        .map((at) => [at]);
-    }
+    const ranks = this.ranksOf?.(member);
+    const rankOf = (at: number): number => ranks?.get(at) ?? 0;
+    const order = (a: number, b: number): number =>
+      rankOf(a) - rankOf(b) || (left[a] ?? 0) - (left[b] ?? 0);
+    const open = [...left.keys()]
+      .filter((at) => (left[at] ?? 0) >= Math.min(wanted, size) && rankOf(at) < Infinity)
+      .sort(order);
+    if (wanted < size)
+      return open.filter((at, i) => i === 0 || order(at, open[i - 1] ?? 0) > 0).map((at) => [at]);
     const count = Math.ceil(wanted / size);
-    const whole = [...left.keys()].filter((at) => left[at] === size);
-    return whole.length < count ? [] : [whole.slice(0, count)];
+    return open.length < count ? [] : [open.slice(0, count)];
   }
 
   private wantedBy({ resources }: AskedMember): Quantity {

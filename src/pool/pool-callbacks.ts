@@ -68,7 +68,7 @@ function withParts(conditions: Conditions, ask: AskedMember, types: readonly str
   const find = (type: string, site: Site): readonly number[] | undefined =>
     amountOf(site.total, type) > maxDevices
       ? []
-      : findDevices(type, ask, site, rankDevices(type, ask, site));
+      : findDevices(type, ask, site, (member) => rankDevices(type, member, site));
   const refuse = (site: Site): string | undefined => {
     const lacking = types.find((type) => find(type, site) === undefined);
     if (lacking !== undefined)
@@ -145,6 +145,9 @@ function chooseDevices(types: readonly string[], ask: AskedMember, site: Site): 
  * Ranks a machine's marked devices for an ask: 1 for a suspect one that it may use, and Infinity
  * for one that is closed to it. A sweep that is barred elsewhere tries a suspect device with one
  * job at a time, because only a failure alone on it can quarantine it.
+ *
+ * A suspect device has the rank -1 while a preemptor that is barred from it waits for its victims.
+ * Otherwise they would restart on the devices that they have just left, and be evicted again.
  */
 function rankDevices(
   type: string,
@@ -165,7 +168,11 @@ function rankDevices(
   for (const { resource, index, cause, barred, why } of marksOf(attributes)) {
     if (resource !== type) continue;
     const isOpen = cause === "suspect" && !isBarred(sweep, barred) && !(why && isOnTrial(index));
-    ranks.set(index, isOpen ? 1 : Infinity);
+    const barsPreemptor = members.some(
+      ({ devices, tags }) => devices === undefined && isBarred(tags[sweepTag] ?? "", barred),
+    );
+    const openRank = barsPreemptor ? -1 : 1;
+    ranks.set(index, isOpen ? openRank : Infinity);
   }
   return ranks;
 }

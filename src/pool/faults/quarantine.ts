@@ -104,7 +104,7 @@ export class Quarantine {
     // An attempt that the pool has stopped, or that has thrown a `NonRetryableError`, says nothing
     // about its hardware.
     if (this.isClosed || stopReason !== undefined || !isRetryable) return undefined;
-    const ranMs = timers.now() - placedAt;
+    const ranMs = (attempt.endedAt ?? timers.now()) - placedAt;
     // A success, or a long run even if it ends in a failure, shows that the hardware works.
     if (failure === null) this.failing.recordSuccess(attempt);
     if (failure === null || ranMs >= workedMs) {
@@ -159,7 +159,7 @@ export class Quarantine {
       // In a quarantine, a pause lasts until a job waits that can be the trial.
       const isDue =
         (hardware.pause?.isDue || isIdle) && (!hardware.isQuarantined || this.hasBacklog);
-      if (isDue || hardware.pauses === 0) this.endPause(hardware);
+      if ((isDue && !this.wouldEvict(hardware)) || hardware.pauses === 0) this.endPause(hardware);
     }
     for (const machine of new Set(restricted.map((it) => it.machine))) this.publish(machine);
     // A long run is evidence before it exits, so look at the running members every 30 seconds.
@@ -225,6 +225,20 @@ export class Quarantine {
     return hardware.isQuarantined || (recent.length > suspectAt && this.hasBacklog);
   }
 
+  /**
+   * Whether a sweep that preempts is barred from this hardware, and another job runs on it. The bar
+   * then stays, or the sweep would evict that job for each attempt, and fail again.
+   */
+  private wouldEvict(hardware: Hardware): boolean {
+    const sweeps = this.sweepsBarredFrom(hardware);
+    const isBarred = (spec: JobSpec): boolean => sweeps.some((it) => it.includes(spec));
+    return (
+      sweeps.length > 0 &&
+      this.activeJobs().some(({ progress, spec }) => progress.hasEvicted && isBarred(spec)) &&
+      this.running.some((it) => !isBarred(it.spec) && this.failing.of(it).includes(hardware))
+    );
+  }
+
   private checkRunning(): void {
     this.cancelCheck = undefined;
     for (const attempt of this.running) {
@@ -247,6 +261,7 @@ export class Quarantine {
       // Suspect or quarantined hardware is not cleared by a member that started before all the
       // failures there, because that does not show that new members can start.
       if (hardware.pauses > 0 && hardware.failures.every((it) => it.placedAt > placedAt)) continue;
+      if (this.wouldEvict(hardware)) continue;
       this.drop(hardware, true);
       this.publish(machine);
     }

@@ -22,17 +22,17 @@ const answers = new WeakMap<Site["members"], Map<string, readonly number[] | und
  * The devices that a member would get on a machine: the fullest one for a part, and empty ones for
  * whole devices. Undefined if it does not fit.
  *
- * @param ranks  by index: a lower rank is chosen first, and Infinity never
+ * @param ranksOf  by index: a lower rank is chosen first, and Infinity never
  */
 export function findDevices(
   type: string,
   member: AskedMember,
   site: Site,
-  ranks: ReadonlyMap<number, number>,
+  ranksOf: (member: AskedMember) => ReadonlyMap<number, number>,
 ): readonly number[] | undefined {
   const find = (): readonly number[] | undefined =>
-    new Devices(type, site, member, { size: 1, ranks }).findFor(member);
-  if (ranks.size > 0 || site.members.includes(member)) return find();
+    new Devices(type, site, member, { size: 1, ranksOf }).findFor(member);
+  if (ranksOf(member).size > 0 || site.members.includes(member)) return find();
   const question = `${amountOf(member.resources, type)} of ${amountOf(site.total, type)} ${type}`;
   return answers
     .getOrInsertComputed(site.members, () => new Map())
