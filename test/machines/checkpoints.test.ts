@@ -21,6 +21,8 @@ test.each([
   "--env START_METHOD=forkserver -- bash logged.sh",
   "-- timeout --foreground 470m python loader.py",
   "--env PET_NPROC_PER_NODE=1 -- torchrun loader.py",
+  "--env SPAWN=1 -- python loader.py",
+  "--env SPAWN=1 --env PARENT_HANDLER=1 -- python loader.py",
   "--own-workers -- python resume.py",
 ])(
   "%s saves and resumes after a preemption, a cancellation and the time limit",

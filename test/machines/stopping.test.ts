@@ -10,7 +10,7 @@ const folder = new Folder();
 /** No process may need the SIGKILL, which comes later than a poll gives up. */
 async function start() {
   const pool = await userPool(folder, "--cpus 16 --kill-after 4m --no-quarantine");
-  cpSync(join(import.meta.dirname, "programs/saver.mjs"), join(pool.dir, "saver.mjs"));
+  cpSync(join(import.meta.dirname, "programs"), pool.dir, { recursive: true });
   pool.write(
     "launcher.cjs",
     `const [how, program, ...words] = process.argv.slice(2);
@@ -41,6 +41,7 @@ test.each(["bash", "dash"])(
       abandoned: "exec node launcher.cjs dies TRAIN",
       timed: "exec timeout 1h TRAIN",
       timedScript: `timeout --foreground 1h ${shell} -c 'TRAIN; exit'`,
+      forwardedToTrap: `exec node launcher.cjs forwards ${shell} -c 'trap exit TERM; TRAIN; echo 1 > continued'`,
       daemon: "TRAIN $(sleep 300 > /dev/null & echo $!)",
     };
     for (const [name, body] of Object.entries(forms)) {
@@ -57,6 +58,65 @@ test.each(["bash", "dash"])(
     expect([read("continued"), read("trapped"), read("log")]).toEqual(["", "1\n", "saving\n"]);
   },
 );
+
+test.each([
+  {
+    kind: "a parent without a handler",
+    forms: [
+      "exec WRAP spawn NAME",
+      "exec WRAP captures NAME",
+      "exec node launcher.cjs forwards WRAP spawn NAME",
+      "timeout 1h WRAP captures NAME",
+      "trap exit TERM; timeout 1h WRAP spawn NAME & wait",
+    ],
+  },
+  {
+    kind: "a parent with a handler",
+    forms: [
+      "exec WRAP spawn+handler NAME",
+      "exec WRAP fork+handler NAME",
+      "exec WRAP forkserver+handler NAME",
+      "exec WRAP executor+handler NAME",
+      "exec WRAP polls+handler NAME",
+      "exec WRAP forwards NAME",
+      // This one is no wrapper, although it does not watch its helper.
+      "exec WRAP compute NAME",
+    ],
+  },
+  {
+    kind: "torchrun or mpirun",
+    forms: [
+      "exec WRAP pt_elastic NAME",
+      "WRAP prterun NAME",
+      "exec node launcher.cjs forwards WRAP pt_elastic NAME",
+      "trap 'kill $!; wait; exit' TERM; WRAP pt_elastic NAME & wait",
+      "exec WRAP mpiexec.hydra NAME sh -c 'WRAP train NAME; exit'",
+    ],
+  },
+])("so does a Python program below $kind", async ({ forms }) => {
+  const { submit, run, read, isUp, hasSaved, dir, server } = await start();
+  for (const [i, form] of forms.entries()) {
+    const script = form.replaceAll("WRAP", "python3 wrapped.py").replaceAll("NAME", `${i}`);
+    await submit("--name train", `${script}\necho ${i} > continued`);
+  }
+  for (const i of forms.keys()) await isUp(`${i}`);
+  await run("cancel train");
+  for (const i of forms.keys()) await hasSaved(`${i}`);
+  await expect.poll(() => processesIn(dir)).toEqual([`${server.pid}`]);
+  expect(read("continued")).toBe("");
+});
+
+test("a paused wrapper ends with its member if the supervisor is killed", async () => {
+  const { submit, run, read, exit, dir, server } = await start();
+  const program = `trap 'echo 1 > signalled' TERM; echo 1 > up; while :; do sleep 0.1; done`;
+  const id = await submit("", `echo $PPID > supervisor; (${program}); exit`);
+  await expect.poll(() => read("up")).toBe("1\n");
+  await run("cancel", id);
+  await expect.poll(() => read("signalled")).toBe("1\n");
+  process.kill(Number(read("supervisor")), "SIGKILL");
+  await exit(1, "wait", id);
+  await expect.poll(() => processesIn(dir)).toEqual([`${server.pid}`]);
+});
 
 test("so does one that is stopped by its time limit, a failed peer, or its launcher's success", async () => {
   const { submit, isUp, hasSaved, run, write } = await start();

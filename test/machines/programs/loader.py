@@ -13,11 +13,7 @@ def stop(*_):
     is_stopping = True
 
 
-def leave_group(_):
-    os.setpgrp()
-
-
-if __name__ == "__main__":
+def train(_rank=0):
     signal.signal(signal.SIGTERM, stop)
     torch.set_num_threads(1)
     device = "cuda" if torch.cuda.is_available() else "cpu"
@@ -32,7 +28,6 @@ if __name__ == "__main__":
         64,
         num_workers=2,
         multiprocessing_context=os.environ.get("START_METHOD"),
-        worker_init_fn=leave_group if "TORCHELASTIC_RUN_ID" in os.environ else None,
     )
     for batch in loader:
         optimizer.zero_grad()
@@ -49,3 +44,12 @@ if __name__ == "__main__":
             torch.save((step, model.state_dict()), "checkpoint")
             print(f"saved step {step}")
             break
+
+
+if __name__ == "__main__":
+    if "PARENT_HANDLER" in os.environ:
+        signal.signal(signal.SIGTERM, stop)
+    if "SPAWN" in os.environ:
+        torch.multiprocessing.spawn(train)
+    else:
+        train()
