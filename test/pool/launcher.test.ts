@@ -60,7 +60,7 @@ test.each([
   expect([job.state, job.toJSON().attempts.length]).toEqual(["succeeded", 3]);
 });
 
-test.each(["tests", "db"])("an earlier failure of %s fails the job", async (failing) => {
+test.each(["tests", "db"])("a failure of %s a minute earlier fails the job", async (failing) => {
   const { pool, clock } = await lab({ failing });
   const job = await pool.submit(options);
   await clock.runTo(5 * minute);
@@ -87,4 +87,50 @@ test("without the option, a job waits for all its members", async () => {
   const job = await pool.submit({ taskGroups });
   await clock.runTo(5 * minute);
   expect(job.state).toBe("running");
+});
+
+/** Each rank ends as the job's `data` says: after so many seconds, with a failure if negative. */
+async function run(seconds: (number | null)[], more = {}) {
+  const start = ({ index, signal }: Member<unknown>) =>
+    new Promise((resolve, reject) => {
+      const after = seconds[index];
+      const fail = () => reject(new Error(`error of rank ${index}`));
+      if (after !== null) clock.after(Math.abs(after) * 1000, after < 0 ? fail : resolve);
+      signal.addEventListener("abort", fail);
+    });
+  const clock = new ManualClock();
+  const { pool } = await open({ clock, start, machines: machinesOf(3) });
+  const job = await pool.submit({ each: { vcore: 2 }, members: 3, launcher: true, ...more });
+  await clock.runTo(60 * minute);
+  return job.toJSON();
+}
+
+test.each([{}, { retries: 3 }, { retries: 3, restart: "member" }, { runTimeLimit: "650s" }])(
+  "with %j, a job runs once and succeeds if its workers fail as the launcher shuts down",
+  async (options) => {
+    const { state, attempts, endedAt } = await run([640, -600, -601], options);
+    expect([state, attempts.length, endedAt]).toEqual(["succeeded", 3, 640_000]);
+  },
+);
+
+test("a worker's crash fails the job after 45 seconds, if rank 0 runs on", async () => {
+  expect(await run([null, null, -60])).toMatchObject({
+    why: expect.stringContaining("error of rank 2"),
+    endedAt: 105_000,
+  });
+});
+
+test("if rank 0 fails too, the job fails at once, with the error of the first worker", async () => {
+  expect(await run([-62, -61, -60])).toMatchObject({
+    why: expect.stringContaining("error of rank 2"),
+    endedAt: 62_000,
+  });
+});
+
+test("a crash that also fails rank 0 uses one retry", async () => {
+  expect((await run([-62, -61, -60], { retries: 2 })).attempts).toHaveLength(9);
+});
+
+test("a deadline ends a job at once while a worker's failure waits", async () => {
+  expect(await run([null, -60, null], { deadline: "70s" })).toMatchObject({ endedAt: 70_000 });
 });

@@ -100,6 +100,8 @@ export async function runProcess(
       tail = (tail + text).slice(-tailLength);
     },
   );
+  // The command had succeeded before the stop, which reached only its leftover processes.
+  if (exit === 0 && member.signal.aborted) throw new ExitError("exit 0", { exitCode: 0 });
   // A process that saves a checkpoint on SIGTERM and exits with 0 has not finished its work.
   member.signal.throwIfAborted();
   if (error !== undefined) throw new Error(error);

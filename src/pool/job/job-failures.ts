@@ -126,6 +126,20 @@ export function mayRestartWhole({ spec, remaining }: JobController): boolean {
   return spec.restart === "all" || (spec.gang && remaining === spec.members);
 }
 
+/**
+ * Whether a job is stopping for a worker's failure, although the command of its launcher had exited
+ * with 0. Such an exit is reported only when the processes that the command has left are gone, which
+ * can take longer than a worker's failure is deferred.
+ */
+export function isLateLauncherSuccess(
+  { spec, progress }: JobController,
+  attempt: Attempt,
+): boolean {
+  const { ending } = progress;
+  if (!spec.launcher || indexOf(attempt.key) > 0 || attempt.exit?.exitCode !== 0) return false;
+  return ending !== null && ending.kind === undefined && ending.state !== "cancelled";
+}
+
 /** Finds a running attempt whose machine has stopped sending heartbeats. */
 export function findUnreachable({ attempts, context }: JobController): Attempt | undefined {
   return [...attempts.values()].find(
