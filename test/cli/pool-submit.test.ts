@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { clientOf } from "../../src/bullmq/client.js";
-import { parseIndexes, renderIndexes } from "../../src/cli/pool/job-array.js";
+import { parseArray, renderIndexes } from "../../src/cli/pool/job-array.js";
 import { listHints, refuseInput } from "../../src/cli/pool/submit-hints.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
@@ -16,14 +16,21 @@ test.each([
   ["1-3,2-5,007", "1-5,7"],
   ["0-25:10", "0,10,20"],
 ])("--array %s means %s", (text, expected) => {
-  expect(renderIndexes(parseIndexes(text))).toBe(expected);
+  expect(renderIndexes(parseArray(text).indexes)).toBe(expected);
 });
 
 test.each([
-  ...["5-1", "1,", "-3", "0-9:0", "0-9%2", "1e3"].map((text) => [
-    `submit --array ${text} -- x`,
-    "--array must be",
-  ]),
+  ["0-4%2", [0, 1, 2, 3, 4], 2],
+  ["7,0-4:2 % 10", [0, 2, 4, 7], 10],
+  ["0-1%0", [0, 1], undefined],
+])("--array %j has its limit", (text, indexes, limit) => {
+  expect(parseArray(text)).toEqual({ indexes, limit });
+});
+
+test.each([
+  ...["5-1", "1,", "-3", "0-9:0", "0-9%", "%2", "0-9%2%3", "0-9%2,12", "0-9%-1", "1e3"].map(
+    (text) => [`submit --array ${text} -- x`, "--array must be"],
+  ),
   ["submit --array 0-999999999 -- x", "at most 1000 runs"],
   ["extend train", "--time"],
   ["extend train --time 0s", "--time"],

@@ -1,6 +1,5 @@
 // Advice of the guides to `ganger pool`, followed to the letter.
 import { readFileSync } from "node:fs";
-import { userInfo } from "node:os";
 import { expect, test } from "vitest";
 import { Folder } from "../support/folder.js";
 import { userPool } from "./user-pool.js";
@@ -115,23 +114,4 @@ test("drain --wait names a service, and ends once that is cancelled and rerun", 
   await expect
     .poll(async () => JSON.parse(await run("jobs --json --state running")))
     .toMatchObject([{ id: copy, service: true }]);
-});
-
-test("a user's limit on root throttles an array that already waits", async () => {
-  const [, limits] = /add `(limits: .*?)` to `root`/.exec(page);
-  const withLimits = (text: string) =>
-    `partitions: [{ queues: [{ name: root, submitacl: "*", ${text} queues: [{ name: jobs }] }] }]`;
-  const file = folder.file("queues.yaml", withLimits(""));
-  const { run, submit, server, write } = await userPool(folder, `--cpus 4 --queues ${file}`);
-  const states = async () => JSON.parse(await run("jobs --json")).map(({ state }) => state);
-  const count = async (state: string) => (await states()).filter((it) => it === state).length;
-  await submit("--array 0-7", "until [ -e go -a $GANGER_ARRAY_INDEX -lt 4 ]; do sleep 0.1; done");
-  await expect.poll(() => count("running")).toBe(4);
-  const own = limits.replace("ada", userInfo().username).replace("40", "1");
-  folder.file("queues.yaml", withLimits(`${own},`));
-  await expect.poll(() => server.output).toContain("reloaded");
-  write("go");
-  await expect.poll(() => count("succeeded")).toBe(4);
-  await expect.poll(() => count("running")).toBe(1);
-  expect(await count("waiting")).toBe(3);
 });

@@ -75,3 +75,38 @@ test("an amount that is neither whole nor a part is refused", async () => {
     "fit only 2 of 3 members with 0.6 gpu",
   );
 });
+
+test.each(["one machine", "PostgreSQL"])(
+  "an array keeps to its limit across a kill of serve and a rerun, on %s",
+  async (kind) => {
+    const postgres = kind === "PostgreSQL" ? await startPostgres() : undefined;
+    onTestFinished(() => postgres?.remove());
+    const machine = "--cpus 16 --ignore-gpu-use --no-quarantine";
+    const flags = postgres ? "--no-quarantine" : machine;
+    const variables = postgres ? { GANGER_DATABASE_URL: postgres.url } : {};
+    const { submit, run, exit, read, write, server, serve, start } = await userPool(
+      folder,
+      flags,
+      variables,
+    );
+    if (postgres) start("agent --name m --gpus 2 --cpus 16 --ignore-gpu-use");
+    const script = `trap 'echo -1 >> changes' EXIT; trap exit TERM; echo 1 >> changes
+      until [ -e go ]; do sleep 0.1; done; sleep 0.3; [ -e mended ]`;
+    const id = await submit("--name sweep --array 0-11%3 --gpus 0.25", script);
+    await expect.poll(() => read("changes")).toBe("1\n1\n1\n");
+    expect(await run("explain", `${id}_3`)).toContain("concurrency limit of 3");
+    server.signal("SIGKILL");
+    await server.exited;
+    await serve(flags);
+    write("go");
+    await exit(1, "wait sweep");
+    write("mended");
+    await run("rerun sweep");
+    expect(await run("wait sweep")).toContain("12 of 12 jobs succeeded");
+    let running = 0;
+    const counts = read("changes")
+      .split("\n")
+      .map((change) => (running += Number(change)));
+    expect(Math.max(...counts)).toBe(3);
+  },
+);

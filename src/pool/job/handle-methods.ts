@@ -178,6 +178,8 @@ export function renderWhy(job: JobController, isPublic = false): string {
   const { crashGuard, timers, pendingReason } = job.context;
   const awaited = job.context.dependencies.awaitedBy(job).map(quote);
   if (awaited.length > 0) return `waiting for ${renderSome(awaited, 5)} to succeed`;
+  if (progress.isBlocked && spec.concurrency && job.outcome === undefined)
+    return `waiting for its turn, with a concurrency limit of ${spec.concurrency.limit}`;
   if (isWaiting(job)) {
     const doubt = findDoubt(job, isPublic);
     if (doubt) return `${doubt.why}; cancel it if this is a bug: ${doubt.error}`;

@@ -7,6 +7,7 @@ import type { AvoidingGangs } from "../faults/avoiding-gangs.js";
 import type { Quarantine } from "../faults/quarantine.js";
 import type { Launcher } from "../launcher.js";
 import type { WithheldDevices } from "../machines/withheld-devices.js";
+import type { ConcurrencyLimits } from "../registry/concurrency-limits.js";
 import type { Dependencies } from "../registry/dependencies.js";
 import type { CrashGuard } from "../store/crash-guard.js";
 import type { Outbox } from "../store/outbox.js";
@@ -28,6 +29,7 @@ export interface JobContext {
   readonly quarantine: Quarantine;
   readonly withheld: WithheldDevices;
   readonly dependencies: Dependencies;
+  readonly concurrency: ConcurrencyLimits;
   /** The jobs that wait or have failed. Each controller keeps its own entry. */
   readonly waitingOrFailed: Set<JobController>;
   readonly warnings: Warnings;

@@ -45,8 +45,8 @@ export interface JobProgress extends EndedRecords {
   /** The queue that the placement rules chose. Default: that of its spec. */
   readonly queue?: string;
   /**
-   * True while the job waits for the jobs in its `after`, and has no application yet. False once
-   * they have succeeded, and absent if the job never had to wait.
+   * True while the job waits for the jobs in its `after` or for its concurrency limit, and has no
+   * application yet. False after that, and absent if the job never had to wait.
    */
   readonly isBlocked?: boolean;
   /**

@@ -17,6 +17,7 @@ import { JobController } from "../job/job-controller.js";
 import { release } from "../job/job-requests.js";
 import type { JobSpec } from "../job/job-spec.js";
 import { jobValue, type StoredJob, specValue } from "../store/stored-values.js";
+import { ConcurrencyLimits } from "./concurrency-limits.js";
 import { Dependencies } from "./dependencies.js";
 import { Retention } from "./retention.js";
 
@@ -37,7 +38,10 @@ export class JobRegistry {
   private readonly context: JobContext;
 
   constructor(
-    context: Omit<JobContext, "onEnded" | "onRejected" | "dependencies" | "waitingOrFailed">,
+    context: Omit<
+      JobContext,
+      "onEnded" | "onRejected" | "dependencies" | "concurrency" | "waitingOrFailed"
+    >,
     keepEnded: number,
     private readonly maxRunTimeMs?: Millis,
   ) {
@@ -45,14 +49,18 @@ export class JobRegistry {
     this.context = {
       ...context,
       dependencies: new Dependencies(),
+      concurrency: new ConcurrencyLimits(),
       waitingOrFailed: this.waitingOrFailed,
       onEnded: (job) => {
         this.context.dependencies.onEnded(job);
+        this.context.concurrency.onEnded(job);
         this.retire(job);
         this.reportOutcome(job);
       },
       onRejected: (job) => {
         this.context.dependencies.onEnded(job);
+        // The same answer may reject the next job too, which must not count as accepted before that.
+        queueMicrotask(() => context.outbox.whenIdle(() => this.context.concurrency.onEnded(job)));
         this.retention.expire(job);
       },
     };
@@ -109,6 +117,8 @@ export class JobRegistry {
     const crashingID = this.context.crashGuard.recover(
       stored.flatMap(({ spec, crashes }) => (crashes ? [[spec.id, crashes] as const] : [])),
     );
+    for (const job of this.active.values())
+      if (!job.progress.isBlocked) this.context.concurrency.recover(job);
     for (const job of this.active.values()) {
       if (!job.progress.isBlocked) continue;
       // A job that is no longer active has succeeded, or this one would have failed with it.
