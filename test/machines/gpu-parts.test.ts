@@ -90,6 +90,7 @@ test.each(["one machine", "PostgreSQL"])(
       variables,
     );
     if (postgres) start("agent --name m --gpus 2 --cpus 16 --ignore-gpu-use");
+    await expect.poll(() => run("machines")).toMatch(/m +open/);
     const script = `trap 'echo -1 >> changes' EXIT; trap exit TERM; echo 1 >> changes
       until [ -e go ]; do sleep 0.1; done; sleep 0.3; [ -e mended ]`;
     const id = await submit("--name sweep --array 0-11%3 --gpus 0.25", script);

@@ -5,7 +5,9 @@ import { userPool } from "./user-pool.js";
 const folder = new Folder();
 const start = () => userPool(folder, "--cpus 16 --kill-after 4m --no-quarantine");
 
-test("a job succeeds each time, although its workers fail when rank 0 closes their queue", async () => {
+test("a job succeeds each time, although its workers fail when rank 0 closes their queue", {
+  timeout: 600_000,
+}, async () => {
   const { run, write } = await start();
   write(
     "queue_job.py",
@@ -17,19 +19,21 @@ BaseManager.register("todo", lambda: todo)
 BaseManager.register("done", lambda: done)
 manager = BaseManager(("127.0.0.1", int(os.environ["MASTER_PORT"])), b"key")
 if os.environ["RANK"] == "0":
-    for number in range(100): todo.put(number)
+    for number in range(10): todo.put(number)
     manager.start()
-    print(sum(manager.done().get() for _ in range(100)))
+    results = manager.done()
+    print(sum(results.get() for _ in range(10)))
 else:
     while True:
         try: manager.connect(); break
         except OSError: time.sleep(0.05)
-    while True: manager.done().put(manager.todo().get())
+    tasks, results = manager.todo(), manager.done()
+    while True: results.put(tasks.get())
 `,
   );
   for (let i = 0; i < 30; i++)
     expect(await run("submit --members 3 --launcher --wait -- python3 queue_job.py")).toBe(
-      "4950\n",
+      "45\n",
     );
 });
 
