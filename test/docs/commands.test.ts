@@ -20,9 +20,9 @@ function linesOf(page: string): string[] {
   });
 }
 
-/** The arguments that the shell makes of a line. */
+/** The arguments that the shell makes of a line, without a redirection of its output. */
 function argumentsOf(line: string): string[] {
-  const script = `npx() { printf '%s\\0' "$@"; }\n${line}`;
+  const script = `npx() { printf '%s\\0' "$@"; }\n${line.replace(/ > [\w.]+$/, "")}`;
   return execFileSync("bash", ["-c", script], { encoding: "utf8" }).split("\0").slice(1, -1);
 }
 
