@@ -40,7 +40,19 @@ describe.each(["amd.com/gpu", "google.com/tpu", "habana.ai/gaudi", "example.com/
       expect(simulate(...manifests(type, { "nvidia.com/gpu": "0" })).resource).toBe(type);
     });
 
-    test("comes after NVIDIA's GPUs", () => {
+    test("is not counted if no job requests it", () => {
+      const file = folder.file(
+        "idle.yaml",
+        `nodes: [{ name: n, capacity: { ${type}: 1, vcore: 8 } }]
+applications: [{ name: a, members: 1, size: { vcore: 4 }, runTime: 1h }]`,
+      );
+      expect(simulate(file).total.hours).toBe(4);
+    });
+
+    test("comes after NVIDIA's GPUs, and the summary then names it", () => {
+      expect(ganger("simulate", ...manifests(type, { "nvidia.com/gpu": "1" })).stdout).toContain(
+        `not counted   4 jobs; for their hours and utilisation, use --resource ${type}\n`,
+      );
       expect(simulate(...manifests(type, { "nvidia.com/gpu": "1" })).resource).toBe(
         "nvidia.com/gpu",
       );

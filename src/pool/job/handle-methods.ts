@@ -219,7 +219,7 @@ export function isWaiting({ job, spec, progress, attempts, remaining }: JobContr
   return spec.gang && progress.ending === null && attempts.size < remaining;
 }
 
-/** What would unblock a job that fits only with capacity that is out of service, if it is one. */
+/** The remedy for a job that fits only with capacity that is out of service; otherwise undefined. */
 export function findClosedAdvice(job: JobController): string | undefined {
   const remedies = job.context.outOfService().map(({ remedy }) => remedy);
   if (remedies.length === 0 || !needsClosedCapacity(job)) return undefined;

@@ -19,7 +19,7 @@ export interface HostDetails {
   readonly listFailed?: () => readonly ListedJob[];
   /** @internal The details of one job. They are costly, so the page asks only for its rows. */
   readonly describeJob?: (applicationID: string) => JobDetails | undefined;
-  /** @internal Why a job waits, has failed, or does not simply run; undefined if all is well. */
+  /** @internal Why a job waits, has failed, is stopping or is unreachable; otherwise undefined. */
   readonly findProblem?: (applicationID: string) => string | undefined;
   /** @internal What would help a waiting job, if the host knows better than the scheduler. */
   readonly findAdvice?: (applicationID: string) => string | undefined;

@@ -184,6 +184,7 @@ const units: readonly Row[] = [
   ],
   [bounds("vcore: 4Gi"), "WARN_UNIT", "max.vcore", "a memory suffix"],
   [bounds("vcore: 10000000"), "WARN_UNIT", "max.vcore", "in whole cores"],
+  [bounds("gpu.intel.com/xe: 4G"), "WARN_UNIT", "max.gpu.intel.com/xe", "a memory suffix"],
   [bounds("nvidia.com/gpu: 8G"), "WARN_UNIT", "max.nvidia.com/gpu", "a memory suffix"],
   [bounds("cpu: 4"), "WARN_RESOURCE_TYPE", "max.cpu", "did you mean vcore"],
   [bounds("Memory: 4Gi"), "WARN_RESOURCE_TYPE", "max.Memory", "did you mean memory"],

@@ -49,7 +49,7 @@ function oddUnitOf({ type, text, parsed }: AmountDraft): string | undefined {
   if (resource === "memory") {
     return parsed.quantity < mebibyte ? `${shown} is less than 1Mi: the unit is bytes` : undefined;
   }
-  const isPieces = resource === "vcore" || isAccelerator(resource.toLowerCase());
+  const isPieces = resource === "vcore" || /gpu/i.test(resource) || isAccelerator(resource);
   if (isPieces && /[KMGTPE]i?\s*$/.test(text)) return `${shown} has a memory suffix`;
   const isMuch = resource === "vcore" && parsed.quantity >= manyCores;
   return isMuch ? `${shown} is in whole cores` : undefined;

@@ -80,7 +80,7 @@ export function workloadOfRecording(replayed: Replayed, counted?: string): Workl
     });
   };
   const recorded = jobsOf(pods, { startAt, endAt: last.now, tagsOf });
-  const resource = counted ?? mainResource(typesOn(nodes));
+  const resource = counted ?? mainResource(typesOn(nodes), recorded.jobs);
   const tally = new RowTally();
   const jobs = keepFitting(recorded.jobs, nodes, resource, tally);
   const kept = new Set(nodes.map(({ id }) => id));
