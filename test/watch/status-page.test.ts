@@ -157,6 +157,16 @@ describe("the status page of a pool", () => {
     ]);
   });
 
+  test("has a row of its own for the runs that wait for their turn", async () => {
+    const { submit, page } = await aPool();
+    const concurrency = { key: "sweep", limit: 2 };
+    for (let i = 0; i < 5; i++) await submit(`0123456789_${i}`, "sweep", { concurrency });
+    expect((await page("job=sweep")).rows("waiting")).toMatchObject([
+      { Job: expect.stringContaining("2 runs") },
+      { Job: expect.stringContaining("3 runs"), Reason: expect.stringContaining("limit of 2") },
+    ]);
+  });
+
   test("keeps the index of a run in a reason", async () => {
     const { submit, executor, page } = await aPool();
     const after = ["0123456789_0", "0123456789_1"];

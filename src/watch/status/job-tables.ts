@@ -57,17 +57,19 @@ export function pageOfRows<Job extends ListedJob>(
   { text }: Filter,
   select: (firstJobs: readonly Job[]) => Page<Job>,
 ): Page<Row<Job>> {
-  const arrays = new Map<string | undefined, [Job, ...Job[]]>();
+  // Runs that the host holds back, as for their array's limit, have no pending asks, and another reason.
+  const keyOf = (job: Job): string => `${arrayOf(job)} ${"pendingResource" in job}`;
+  const arrays = new Map<string, [Job, ...Job[]]>();
   const firstJobs = jobs.filter((job) => {
     const array = arrayOf(job);
     if (array === undefined) return true;
-    const runs = arrays.get(array);
+    const runs = arrays.get(keyOf(job));
     if (runs !== undefined) runs.push(job);
-    else if (!text.startsWith(`${array}_`)) arrays.set(array, [job]);
+    else if (!text.startsWith(`${array}_`)) arrays.set(keyOf(job), [job]);
     return runs === undefined;
   });
   const page = select(firstJobs);
-  return { ...page, items: page.items.map((job) => arrays.get(arrayOf(job)) ?? [job]) };
+  return { ...page, items: page.items.map((job) => arrays.get(keyOf(job)) ?? [job]) };
 }
 
 /** Renders running jobs, with their problems and the reason of any members that are pending. */
