@@ -32,9 +32,7 @@ else:
 `,
   );
   for (let i = 0; i < 30; i++)
-    expect(await run("submit --members 3 --launcher --wait -- python3 queue_job.py")).toBe(
-      "45\n",
-    );
+    expect(await run("submit --members 3 --launcher --wait -- python3 queue_job.py")).toBe("45\n");
 });
 
 test("a launcher's success counts, however long its leftover server takes to stop", async () => {

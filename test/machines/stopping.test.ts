@@ -65,6 +65,7 @@ test.each([
     forms: [
       "exec WRAP spawn NAME",
       "exec WRAP captures NAME",
+      "exec WRAP feeds NAME",
       "exec node launcher.cjs forwards WRAP spawn NAME",
       "timeout 1h WRAP captures NAME",
       "trap exit TERM; timeout 1h WRAP spawn NAME & wait",
@@ -77,10 +78,12 @@ test.each([
       "exec WRAP fork+handler NAME",
       "exec WRAP forkserver+handler NAME",
       "exec WRAP executor+handler NAME",
-      "exec WRAP polls+handler NAME",
+      "BUSY=1 exec WRAP polls+handler NAME",
       "exec WRAP forwards NAME",
-      // This one is no wrapper, although it does not watch its helper.
+      // These are no wrappers, although they do not watch their children.
       "exec WRAP compute NAME",
+      "exec WRAP upload NAME",
+      "exec WRAP drives+handler NAME",
     ],
   },
   {
@@ -104,6 +107,16 @@ test.each([
   for (const i of forms.keys()) await hasSaved(`${i}`);
   await expect.poll(() => processesIn(dir)).toEqual([`${server.pid}`]);
   expect(read("continued")).toBe("");
+});
+
+test("a trap runs at once beside a timeout whose program ignores SIGTERM", async () => {
+  const { run, read, write } = await start();
+  write("program", "trap '' TERM; echo 1 > up; until [ -e stop ]; do sleep 0.1; done");
+  write("job.sh", "trap 'touch stop; wait; echo 1 > trapped' TERM; timeout 1h sh program & wait");
+  const id = (await run("submit -- bash job.sh")).trim();
+  await expect.poll(() => read("up")).toBe("1\n");
+  await run("cancel", id);
+  await expect.poll(() => read("trapped")).toBe("1\n");
 });
 
 test("a paused wrapper ends with its member if the supervisor is killed", async () => {

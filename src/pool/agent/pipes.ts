@@ -1,6 +1,6 @@
-// Keeps the output of a program flowing while it writes its checkpoint.
+// Keeps the pipes of a program from blocking or breaking while it writes its checkpoint.
 
-import { constants, openSync, readdirSync } from "node:fs";
+import { constants, globSync, openSync } from "node:fs";
 import { Socket } from "node:net";
 import { type LiveProcess, readProcessLink } from "./process-tree.js";
 
@@ -23,22 +23,31 @@ export function findOutputFilters(processes: readonly LiveProcess[]): Set<LivePr
   return pipeline.difference(programs);
 }
 
+/** Whether a process writes the standard input of another. */
+export function feeds(wrapper: LiveProcess, { pid }: LiveProcess): boolean {
+  return listOwnPipes(wrapper).has(readProcessLink(pid, "fd/0"));
+}
+
 /**
  * Reads and discards the output that a paused wrapper captures from its child, as `conda run` does.
  * The child would otherwise block once the pipe is full.
  */
-export function drainCapturedOutput(wrapper: LiveProcess, child: LiveProcess): void {
+export function drainCapturedOutput(wrapper: LiveProcess, { pid }: LiveProcess): void {
+  const pipes = listOwnPipes(wrapper);
   try {
-    const linkOf = (name: string): string | undefined => readProcessLink(wrapper.pid, name);
-    const held = new Set(readdirSync(`/proc/${wrapper.pid}/fd`).map((fd) => linkOf(`fd/${fd}`)));
-    const captured = held.difference(new Set(outputNames.map(linkOf)));
-    for (const name of outputNames) {
-      const output = readProcessLink(child.pid, name);
-      if (!output?.startsWith("pipe:") || !captured.has(output)) continue;
-      const fd = openSync(`/proc/${child.pid}/${name}`, constants.O_RDONLY | constants.O_NONBLOCK);
+    for (const name of outputNames.filter((it) => pipes.has(readProcessLink(pid, it)))) {
+      const fd = openSync(`/proc/${pid}/${name}`, constants.O_RDONLY | constants.O_NONBLOCK);
       new Socket({ fd, writable: false }).resume();
     }
   } catch {
-    // One of the two has ended, or belongs to another user.
+    // The child has ended.
   }
+}
+
+/** The pipes that a process has open, apart from its standard streams. */
+function listOwnPipes({ pid }: LiveProcess): Set<string | undefined> {
+  const linkOf = (name: string): string | undefined => readProcessLink(pid, name);
+  const links = globSync("fd/*", { cwd: `/proc/${pid}` }).map(linkOf);
+  const pipes = new Set(links.filter((link) => link?.startsWith("pipe:")));
+  return pipes.difference(new Set(["fd/0", ...outputNames].map(linkOf)));
 }

@@ -2,6 +2,7 @@
 // does the work and saves it on SIGTERM.
 
 import { basename } from "node:path";
+import { feeds } from "./pipes.js";
 import { type LiveProcess, readProcessLink, readSystemFile } from "./process-tree.js";
 
 /** The name of a shell's executable, which may have a suffix, as in `ksh93` or `bash (deleted)`. */
@@ -24,18 +25,30 @@ export function listSubtree(root: LiveProcess, all: readonly LiveProcess[]): Liv
   return [root, ...all.flatMap((it) => (it.parent === root.pid ? listSubtree(it, all) : []))];
 }
 
+/** Whether a process has a handler that does more than pass the signal on to whole process groups. */
+export function maySave(process: LiveProcess): boolean {
+  return process.catchesTerm && !signalsGroups(process);
+}
+
+function signalsGroups(process: LiveProcess): boolean {
+  return isRankLauncher(process) || process.name === "timeout";
+}
+
 /** Lists the descendants that must have ended before a process gets SIGTERM. A program has none. */
 export function listAwaited(process: LiveProcess, all: readonly LiveProcess[]): LiveProcess[] {
   const below = listSubtree(process, all).slice(1);
-  // `timeout` passes the signal to its whole process group.
-  if (isRankLauncher(process) || process.name === "timeout") return below;
-  // The end of this process would break the program's output, or make the system interrupt it.
-  if (!process.catchesTerm || isForkServer(process)) return below.filter((it) => it.catchesTerm);
+  if (signalsGroups(process)) return below;
+  const savers = below.filter(maySave);
+  // The end of this process would break the program's output, or make the system interrupt it. But
+  // a program that reads its input from this process needs that end, in order to stop reading.
+  if (!process.catchesTerm || isForkServer(process))
+    return !isShell(process) && savers.some((it) => feeds(process, it)) ? [] : savers;
   // A handler may pass the signal to a rank launcher. And if a shell ends before another process
   // group of its session, in which a process is paused, the system sends that group SIGHUP.
   const isJob = ({ group, session }: LiveProcess): boolean =>
     group !== process.group && session === process.session && isShell(process);
-  return below.filter((it) => isRankLauncher(it) || isJob(it));
+  const tops = below.filter((it) => isRankLauncher(it) || isJob(it));
+  return tops.flatMap((it) => listSubtree(it, all)).filter(maySave);
 }
 
 /**

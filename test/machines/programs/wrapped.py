@@ -36,18 +36,20 @@ def start_helper():
     os._exit(0)
 
 
-def train(watches=True):
+def train(kind="train"):
+    """Only the kind `train` watches its helper. While they save, `compute` works and `upload` sleeps."""
     helper = start_helper()
-    if watches:
+    if kind == "train":
         signal.signal(signal.SIGCHLD, lambda *_: None)
     signal.signal(signal.SIGTERM, count)
     mark("up", 1)
     while not signals:
-        time.sleep(0.1)
-    # Longer than the pool takes to find an idle parent.
-    end = time.time() + 4
+        sum(range(100_000 if "BUSY" in os.environ else 0))
+        sys.stdin.readline() if kind == "read" else time.sleep(0.05)
+    # Without a watch, it takes longer than the pool does to find an idle parent.
+    end = time.time() + (8 if kind in ("compute", "upload") else 2)
     while time.time() < end:
-        sum(range(0 if watches else 100_000))
+        sum(range(100_000 if kind == "compute" else 0))
         time.sleep(0.02)
     print("saving " * 20_000, flush=True)
     if os.waitpid(helper, os.WNOHANG)[0] == 0:
@@ -64,8 +66,19 @@ if how.endswith("+handler"):
     signal.signal(signal.SIGTERM, count)
 if __name__ == "__main__":
     how = how.removesuffix("+handler")
-    if how in ("train", "compute"):
-        train(watches=how == "train")
+    if how in ("train", "compute", "upload", "read"):
+        train(how)
+    elif how == "feeds":
+        child = subprocess.Popen([sys.executable, __file__, "read", name], stdin=subprocess.PIPE)
+        while True:
+            os.write(child.stdin.fileno(), b"line\n")
+            time.sleep(0.1)
+    elif how == "drives":
+        # Its ranks have no handler, so it finishes its step first.
+        mark("up", 1)
+        while not signals:
+            subprocess.run([sys.executable, __file__, "prterun", name, "sleep", "2"], check=True)
+        mark("saved", len(signals))
     elif how in ("spawn", "fork", "forkserver"):
         process = multiprocessing.get_context(how).Process(target=rank)
         process.start()
