@@ -1,6 +1,6 @@
 // Packing puts the first member on the fullest node, which can spread a gang over all nodes.
 import { expect, test } from "vitest";
-import { Cluster, hour, nodesOf } from "../support/cluster.js";
+import { Cluster, hour, nodesOf, selecting } from "../support/cluster.js";
 
 test.each([
   { used: [4, 6], members: 2, nodes: ["n1", "n1"] },
@@ -34,4 +34,30 @@ test("a job takes the node of a holder's launcher although it prefers that of it
   expect(cluster.nodesOf("long")).toEqual(["n2"]);
   cluster.wait(hour);
   expect(cluster.running("holder")).toBe(2);
+});
+
+test("a job takes the node of a holder that can move, although it prefers that of one that cannot", () => {
+  const pools = ["x", "y", "y"].map((pool) => ({
+    size: { gpu: 8, vcore: 8 },
+    attributes: { pool },
+  }));
+  const cluster = new Cluster(
+    [...pools, { size: { vcore: 64 } }],
+    { a: {} },
+    { constraints: true },
+  );
+  for (const [i, gpus] of [7, 6, 8].entries())
+    cluster.tasks(`running${i}`, "a", 1, gpus, { on: [i + 1], limit: hour, runs: hour });
+  // The gang has spare slots only for its launcher.
+  const groups = [
+    [1, 8, selecting({ pool: "x" })],
+    [1, { vcore: 1 }, selecting({ pool: "x" })],
+  ];
+  cluster.gang("tied", "a", groups, { limit: hour });
+  cluster.tasks("movable", "a", 1, 8, { limit: hour, tags: selecting({ pool: "y" }) });
+  expect(cluster.partition.reservations).toMatchObject([{ nodes: ["n1"] }, { nodes: ["n2"] }]);
+  cluster.tasks("long", "a", 1, 1, { limit: 9 * hour });
+  expect(cluster.nodesOf("long")).toEqual(["n2"]);
+  cluster.wait(hour);
+  expect([cluster.running("tied"), cluster.running("movable")]).toEqual([2, 1]);
 });
