@@ -8,6 +8,7 @@ export class CacheableConditions implements Conditions {
   readonly key: string;
   readonly heeds: Conditions["heeds"];
   readonly ignoresMembers: Conditions["ignoresMembers"];
+  readonly ignoresLabels: Conditions["ignoresLabels"];
   readonly refuse: Conditions["refuse"];
   readonly score: Conditions["score"];
   declare readonly assign: Conditions["assign"];
@@ -17,6 +18,7 @@ export class CacheableConditions implements Conditions {
     this.key = conditions.key;
     this.heeds = conditions.heeds;
     this.ignoresMembers = conditions.ignoresMembers;
+    this.ignoresLabels = conditions.ignoresLabels;
     this.refuse = conditions.refuse;
     this.score = conditions.score;
     if (conditions.assign !== undefined) this.assign = conditions.assign;

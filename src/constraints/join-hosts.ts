@@ -27,6 +27,7 @@ function joined(conditions: readonly Conditions[]): Conditions {
     key: JSON.stringify(conditions.map(({ key }) => key)),
     heeds: hints.length === 0 ? undefined : (placed) => hints.some((heeds) => heeds(placed)),
     ignoresMembers: conditions.every(({ ignoresMembers }) => ignoresMembers),
+    ignoresLabels: conditions.every((each) => each.ignoresMembers || each.ignoresLabels),
     assign:
       assigners.length === 0
         ? undefined

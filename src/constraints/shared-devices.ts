@@ -21,6 +21,7 @@ export function sharedDevices(type: ResourceType): ConditionsHost {
           : `too few whole devices for ${wanted} ${type}`;
       return {
         key: `${wanted} ${type}`,
+        ignoresLabels: true,
         refuse: (site) => {
           // The ask can have the devices of the placeholder that it replaces.
           const own = replaced?.site === site ? replaced.member : undefined;

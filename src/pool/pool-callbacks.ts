@@ -46,6 +46,7 @@ export function poolCallbacks(
         // can be kept.
         cacheKey: sweep === "" ? `pool ${selection} ${avoid}` : undefined,
         ignoresMembers: sweep === "",
+        ignoresLabels: true,
         refuse: (site) =>
           findMismatch(selector, site.attributes) ??
           avoidance?.refuse(site) ??
@@ -85,6 +86,7 @@ function withParts(conditions: Conditions, ask: AskedMember, types: readonly str
     fillOf(type, find(type, site)?.[0] ?? 0, site) / 2;
   return {
     key: `${conditions.key} ${types.map((type) => `${amountOf(ask.resources, type)} ${type}`)}`,
+    ignoresLabels: true,
     refuse: (site) => conditions.refuse(site) ?? refuse(site),
     score:
       first === undefined

@@ -31,6 +31,7 @@ function apartFromPeers(ask: AskedMember, key: string, inner: Conditions | null)
   return {
     key,
     heeds: inner?.heeds,
+    ignoresLabels: inner === null || inner.ignoresMembers || inner.ignoresLabels,
     score: inner?.score,
     refuse: (site) =>
       inner?.refuse(site) ??

@@ -68,6 +68,12 @@ export interface Conditions {
    */
   readonly ignoresMembers?: boolean | undefined;
   /**
+   * True if the filter cannot tell apart two members of other jobs that have equal resources and
+   * filter keys, as with a rule about devices. If one such ask would shut out a job that has a
+   * reservation, its equals are then not tried. `ignoresMembers` implies it.
+   */
+  readonly ignoresLabels?: boolean | undefined;
+  /**
    * Lets the core keep the answers of `refuse` between calls. Filters with equal cache keys, in any
    * call, must refuse the same nodes, so include a version of the host's own data that they read.
    * Changes to a site's attributes or capacity need no new key. Leave it out while a member that is
