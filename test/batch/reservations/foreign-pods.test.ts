@@ -82,3 +82,54 @@ test("after the end of a foreign pod, the holder of a quota no longer waits for 
     5, 6, 6,
   ]);
 });
+
+const gpuNodes = nodesOf(2, { gpu: 8, cpu: 16 });
+
+/** A task has reserved node 1 for 2h. Node 2 is busy for longer, and node 3 has no GPUs. */
+function withHolderOfNode(prepare = (_: Cluster) => {}) {
+  const cluster = new Cluster([...gpuNodes, ...nodesOf(1, { cpu: 16 })]);
+  cluster.tasks("early", "a", 1, 7, { ...lasting(2), on: [1] });
+  cluster.tasks("late", "a", 1, 8, { ...lasting(4), on: [2] });
+  prepare(cluster);
+  cluster.tasks("holder", "a", 1, worker, lasting(1));
+  cluster.wait(minute);
+  return cluster;
+}
+
+test.each([
+  ["on a node without GPUs", comes("n3", 16)],
+  ["that leaves it enough on its own node", comes("n1", 4)],
+  ["that leaves it enough on another node", comes("n2", 4)],
+])("the holder of a node keeps its plan beside a foreign pod %s", (_, request) => {
+  const cluster = withHolderOfNode();
+  const plan = cluster.reservationOf("holder");
+  for (const each of [request, goes]) cluster.send([each]);
+  expect(cluster.reservationOf("holder")).toEqual(plan);
+});
+
+test("a holder whose node a foreign pod takes reserves the next one", () => {
+  const cluster = withHolderOfNode();
+  cluster.send([comes("n1", 5)]);
+  expect(cluster.reservationOf("holder")).toMatchObject({ nodes: ["n2"], startAt: 4 * hour });
+});
+
+test("when that pod ends, backfill must respect the holder's earlier start", () => {
+  const cluster = withHolderOfNode((each) => each.send([comes("n1", 5)]));
+  cluster.send([goes]);
+  cluster.tasks("task", "a", 1, 1, lasting(3));
+  expect([cluster.reservationOf("holder").startAt, cluster.running("task")]).toEqual([2 * hour, 0]);
+});
+
+test.each([
+  ["reserves once a foreign pod has made room for it", [comes("n2", 5)], goes, 0],
+  ["holds nothing once a foreign pod has made it infeasible", [], comes("n2", 5), 1],
+])("a gang %s", (_, before, change, started) => {
+  const cluster = new Cluster(gpuNodes);
+  cluster.send(before);
+  cluster.tasks("running", "a", 1, 1, { ...lasting(5), on: [1] });
+  cluster.gang("gang", "a", [[2, worker]], lasting(1));
+  cluster.wait(minute);
+  cluster.send([change]);
+  cluster.tasks("task", "a", 1, 1, lasting(9));
+  expect(cluster.running("task")).toBe(started);
+});
