@@ -1,7 +1,9 @@
 // `npm run bench`: measures one build, or two side by side. See `npm run bench -- --help`.
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
+import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { Argument, InvalidArgumentError, Option, program } from "commander";
 import { cases, defaultCases } from "./cases.mjs";
@@ -10,7 +12,7 @@ import { defaultModes, modes } from "./full-cluster/workload.mjs";
 import { positiveInteger } from "./positive-integer.mjs";
 
 const child = fileURLToPath(new URL("run-case.mjs", import.meta.url));
-const listOf = (parse) => (text) => text.split(",").map(parse);
+const listOf = (parse) => (list) => list.split(",").map(parse);
 
 const options = program
   .name("npm run bench --")
@@ -18,6 +20,7 @@ const options = program
   .addArgument(new Argument("[cases...]", "what to measure").choices(Object.keys(cases)))
   .option("--dist <dir>", "the build to measure: a checkout or its dist (default: this one)", build)
   .option("--against <dir>", "another build, measured in turn with the first", build)
+  .option("--together", "with --against: run both builds at the same time, and not in turn")
   .option("--cpu <seconds>", "stop each part of a case after this CPU time", positiveInteger, 12)
   .option("--runs <count>", "repeat each part; the median counts", positiveInteger, 1)
   .optionsGroup("The case full:")
@@ -30,7 +33,7 @@ const options = program
     listOf(positiveInteger),
   )
   .option("--jobs-per-node <count>", "run until so many have finished", positiveInteger, 2)
-  .option("--seed <number>", "varies the jobs", positiveInteger, 1)
+  .option("--seed <list>", "varies the jobs; each seed is a run", listOf(positiveInteger), [1])
   .optionsGroup("The case log:")
   .option("--log <file>", "an SWF log, gzipped or not; makes log the default case", existingFile)
   .option("--jobs <count>", "replay only the first jobs", positiveInteger, 4000)
@@ -59,22 +62,23 @@ function existingFile(file) {
 }
 
 /** The figures of one part in a fresh process. A failure gives none, and sets the exit code. */
-function measure(part, dist) {
+async function measure(part, dist) {
   const task = JSON.stringify({ cpuSeconds: options.cpu, ...part });
-  const { status, stdout } = spawnSync(process.execPath, [child, task, "--dist", dist], {
+  const run = spawn(process.execPath, [child, task, "--dist", dist], {
     stdio: ["ignore", "pipe", "inherit"],
-    encoding: "utf8",
   });
+  const [stdout, [status]] = await Promise.all([text(run.stdout), once(run, "close")]);
   if (status === 0) return JSON.parse(stdout);
   console.log(`  failed on ${dist}`);
   process.exitCode = 1;
   return [];
 }
 
-/** The builds take turns, so that a change in the machine's load affects both. */
-function compare(part, builds) {
-  const runs = Array.from({ length: options.runs }, () =>
-    builds.map((dist) => measure(part, dist)),
+/** The builds take turns or run together, so that a change in the machine's load affects both. */
+async function compare(part, builds) {
+  const measureOn = (dist) => measure(part, dist);
+  const runs = await Array.fromAsync({ length: options.runs }, () =>
+    options.together ? Promise.all(builds.map(measureOn)) : Array.fromAsync(builds, measureOn),
   );
   const figuresOf = builds.map((_, i) => runs.flatMap((run) => run[i]));
   const stops = builds.map(() => undefined);
@@ -126,9 +130,9 @@ for (const [i, dist] of builds.entries()) console.log(`${columns[i]}: ${dist}`);
 for (const name of program.args.length > 0 ? program.args : implied) {
   console.log();
   printRow(name, options.against ? [...columns, "ratio"] : []);
-  for (const part of cases[name](options)) {
+  for (const part of options.seed.flatMap((seed) => cases[name]({ ...options, seed }))) {
     console.log(part.title);
-    compare(part, builds);
+    await compare(part, builds);
   }
 }
 console.log(`\n${Math.round(performance.now() / 1000)} s in all`);

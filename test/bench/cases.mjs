@@ -12,7 +12,7 @@ const ordinary = Object.keys(irregularities);
 function liveCluster(name, nodes, irregular, seed, features = {}) {
   const budget = { maxSteps: 20, maxAttempts: 40 };
   return {
-    title: `${name}, ${count(nodes)} GPU nodes, ${count(nodes)} jobs`,
+    title: `${name}, ${count(nodes)} GPU nodes, ${count(nodes)} jobs, seed ${seed}`,
     file: "full-cluster/full-cluster.mjs",
     run: "fullCluster",
     args: { mode: "realistic", nodes, jobsPerNode: 1, seed, irregular, ...features, ...budget },

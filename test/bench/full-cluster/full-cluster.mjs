@@ -57,31 +57,42 @@ export function fullCluster({ mode, nodes, jobsPerNode, seed, maxAttempts, maxSt
     { name: "GPUs evicted", value: evictedGpus, unit: "" },
     { name: "GPUs evicted per GPU reclaimed", value: evictedGpus / reclaimedGpus, unit: "" },
     { name: "peak memory", value: process.resourceUsage().maxRSS / 1024, unit: "MiB" },
-    ...(features.irregular?.includes("cpu-pool") ? foreignPodCosts(cluster) : []),
+    ...(features.irregular?.includes("cpu-pool") ? eventCosts(cluster) : []),
   ];
   const stopped = finished < wanted ? stoppedAfter(finished, wanted, "jobs") : undefined;
   return figures.map((figure) => ({ ...figure, stopped }));
 }
 
-/** On GPU nodes, the largest workers need every core, so more reservations are planned again. */
-function foreignPodCosts(cluster) {
-  return Object.entries({ cpu: "without GPUs", n: "with GPUs" }).map(([prefix, kind]) => {
-    const nodeIDs = Array.from({ length: 10 }, (_, i) => `${prefix}${i}`);
-    const { cpuMs } = cluster;
+/**
+ * The main thread's time for events that start no job. The largest workers need every core of a GPU
+ * node, so a pod that takes one there has more reservations planned again.
+ */
+function eventCosts(cluster) {
+  const memory = 2 ** 27;
+  const onNodes = (prefix, size) => (i) => cluster.runForeignPod(`${prefix}${i % 10}`, size);
+  const pairs = {
+    "call without requests": () => cluster.callTwice(),
+    "foreign pod event, node without GPUs": onNodes("cpu", { vcore: 100, memory }),
+    "foreign pod event, spare memory": onNodes("n", { memory }),
+    "foreign pod event, needed cores": onNodes("n", { vcore: 100, memory }),
+  };
+  return Object.entries(pairs).map(([name, runPair]) => {
+    const { mainMs } = cluster;
     startBudget();
-    for (const nodeID of [...nodeIDs, ...nodeIDs]) cluster.runForeignPod(nodeID);
-    const value = (cluster.cpuMs - cpuMs) / (4 * nodeIDs.length);
-    return { name: `foreign pod event, node ${kind}`, value, unit: "ms" };
+    for (let i = 0; i < 20; i++) runPair(i);
+    return { name, value: (cluster.mainMs - mainMs) / 40, unit: "ms" };
   });
 }
 
 /** The share of a core is CPU time divided by simulated time: above 100 %, a scheduler falls behind. */
 function runPhase(cluster, name, jobCount, until) {
-  const { cpuMs, finished, now } = cluster;
+  const { cpuMs, mainMs, finished, now } = cluster;
   cluster.run(jobCount, until);
   const spentMs = cluster.cpuMs - cpuMs;
+  const jobs = cluster.finished - finished;
   return [
-    { name: `${name}: CPU per job`, value: spentMs / (cluster.finished - finished), unit: "ms" },
+    { name: `${name}: CPU per job`, value: spentMs / jobs, unit: "ms" },
+    { name: `${name}: main thread per job`, value: (cluster.mainMs - mainMs) / jobs, unit: "ms" },
     { name: `${name}: share of a core`, value: (100 * spentMs) / (cluster.now - now), unit: "%" },
   ];
 }
@@ -94,6 +105,7 @@ export class Cluster {
   /** Those of the jobs that started after evicting others. */
   reclaimedGpus = 0;
   cpuMs = 0;
+  mainMs = 0;
   slowestMs = 0;
   slowestMainMs = 0;
   usedGpuMs = 0;
@@ -137,12 +149,16 @@ export class Cluster {
   }
 
   /** A small pod of another scheduler starts in one call, and ends in the next. */
-  runForeignPod(nodeID) {
+  runForeignPod(nodeID, resourcePerAlloc) {
     const pod = { applicationID: "", allocationKey: "foreign" };
-    const resourcePerAlloc = { vcore: 100, memory: 2 ** 27 };
     const allocationTags = { foreign: "default" };
     this.#send([{ kind: "allocation", ...pod, nodeID, resourcePerAlloc, allocationTags }]);
     this.#send([{ kind: "releaseAllocation", ...pod, terminationType: "STOPPED_BY_RM" }]);
+  }
+
+  callTwice() {
+    this.#send([]);
+    this.#send([]);
   }
 
   /** With a backlog in every queue from the start, each has its guarantee and none preempts. */
@@ -168,7 +184,9 @@ export class Cluster {
       const ms = cpuMsSince(before);
       this.cpuMs += ms;
       this.slowestMs = Math.max(this.slowestMs, ms);
-      this.slowestMainMs = Math.max(this.slowestMainMs, mainThreadMs() - mainBefore);
+      const mainMs = mainThreadMs() - mainBefore;
+      this.mainMs += mainMs;
+      this.slowestMainMs = Math.max(this.slowestMainMs, mainMs);
       this.#state = state;
       this.#wakeAt = response.wakeAt ?? Number.POSITIVE_INFINITY;
       for (const effect of response.effects) this.#receive(effect);

@@ -9,6 +9,7 @@ import { type FullClusterOptions, measureFullCluster } from "./full-cluster.js";
 import { measureBindings, measureExisting, measurePods, removePods } from "./measure.js";
 import { gangerSides, type Side, type SideOptions, sidesOf } from "./sides.js";
 import { measureStartup } from "./startup.js";
+import { measureStatusStream } from "./status-stream.js";
 import { measureTeamsAtMax } from "./teams-at-max.js";
 import { podsOf, type Workload, workloads } from "./workloads.js";
 
@@ -18,6 +19,7 @@ const command = new Command("npm run bench:kubernetes --")
   .option("--only <text>", "only the schedulers whose name has this text", "")
   .option("--case <text>", "only the cases whose name has this text", "")
   .option("--claims", "pods with a ResourceClaim each, instead of those cases")
+  .option("--stream", "the CPU time for status changes of another scheduler's pods")
   .option("--devices", "planning time and memory with devices, without an API server")
   .option("--observed", "also with a debug log, a recording and an open status page")
   .option(
@@ -44,6 +46,7 @@ interface Options extends FullClusterOptions, SideOptions {
   readonly case: string;
   readonly claims?: true;
   readonly devices?: true;
+  readonly stream?: true;
   readonly startup?: true;
   readonly full?: true;
   readonly atMax?: true;
@@ -60,6 +63,7 @@ export async function main(args: string[]): Promise<void> {
   if (values.startup) return measureStartup(gangerSides(values), values.nodes);
   if (values.atMax) return measureTeamsAtMax(gangerSides(values), values);
   if (values.full) return measureFullCluster(values);
+  if (values.stream) return measureStatusStream(gangerSides(values), values.runs);
   const chosen = sidesOf(values).filter(({ name }) => name.includes(values.only));
   if (values.claims) return measureClaims(chosen, values.runs);
   if (values.devices) return measureDevices(values.runs);
