@@ -1,6 +1,6 @@
 // Packing puts the first member on the fullest node, which can spread a gang over all nodes.
 import { expect, test } from "vitest";
-import { Cluster, hour, nodesOf, selecting } from "../support/cluster.js";
+import { Cluster, hour, minute, nodesOf, selecting } from "../support/cluster.js";
 
 test.each([
   { used: [4, 6], members: 2, nodes: ["n1", "n1"] },
@@ -61,3 +61,33 @@ test("a job takes the node of a holder that can move, although it prefers that o
   cluster.wait(hour);
   expect([cluster.running("tied"), cluster.running("movable")]).toEqual([2, 1]);
 });
+
+/** A task has reserved node 1. Nodes 2 and 3 are spare for it, until a long job starts on node 3. */
+function withOneSpareNodeLeft(): Cluster {
+  const cluster = new Cluster(nodesOf(3, 8));
+  for (const [i, size] of [4, 6, 7].entries())
+    cluster.tasks(`running${i}`, "a", 1, size, { on: [i + 1], limit: hour, runs: hour });
+  cluster.tasks("holder", "a", 1, 8, { limit: hour });
+  cluster.wait(minute);
+  cluster.tasks("first", "a", 1, 1, { limit: 9 * hour });
+  expect(cluster.nodesOf("first")).toEqual(["n3"]);
+  return cluster;
+}
+
+test("a start on a node that is not reserved does not have the holder planned again", () => {
+  expect(withOneSpareNodeLeft().reservationOf("holder")).toMatchObject({ plannedAt: 0, spare: 2 });
+});
+
+test.each([
+  { members: 2, nodes: ["n1", "n1"] },
+  { members: 3, nodes: [] },
+])(
+  "after that start, a gang of $members gets only the spare node that is left",
+  ({ members, nodes }) => {
+    const cluster = withOneSpareNodeLeft();
+    cluster.gang("long", "a", [[members, 2]], { limit: 9 * hour });
+    expect(cluster.nodesOf("long")).toEqual(nodes);
+    cluster.wait(hour);
+    expect(cluster.waitOf("holder")).toBe(hour);
+  },
+);

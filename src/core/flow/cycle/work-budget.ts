@@ -3,7 +3,8 @@
 // step, or after failed searches have been recorded. Both are progress, so any budget terminates.
 // Attempts are counted in front of the index's caches, so equal calls end at the same point. Only
 // work that leaves a row counts. A denied reservation leaves none, so the next call would spend its
-// budget on the same denials, and each call would handle a single job.
+// budget on the same denials, and each call would handle a single job. Nor does a failed attempt to
+// start a job: only the index remembers it, so a restored state would end its calls elsewhere.
 
 import type { PartitionEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
