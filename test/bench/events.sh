@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # What jobs and other events cost, beside another built checkout: `test/bench/events.sh DIR`.
-# Build first. It keeps two cores busy for about half an hour.
+# Build first. It keeps two cores busy for an hour or more.
 set -euo pipefail
 other=$(realpath "$1")
 cd "$(dirname "$0")/../.."
