@@ -1,5 +1,6 @@
-import type { Site } from "../core/contract/host.js";
+import type { Conditions, Site } from "../core/contract/host.js";
 import { amountOf, type ResourceType } from "../core/model/resources/resources.js";
+import { CacheableConditions } from "./cacheable-conditions.js";
 import { Devices } from "./devices.js";
 import type { ConditionsHost } from "./join-hosts.js";
 
@@ -19,7 +20,7 @@ export function sharedDevices(type: ResourceType): ConditionsHost {
         wanted < 1000
           ? `no device has ${wanted} ${type} left`
           : `too few whole devices for ${wanted} ${type}`;
-      return {
+      const conditions: Conditions = {
         key: `${wanted} ${type}`,
         ignoresLabels: true,
         refuse: (site) => {
@@ -38,6 +39,7 @@ export function sharedDevices(type: ResourceType): ConditionsHost {
           return devices && { [type]: devices };
         },
       };
+      return new CacheableConditions(conditions, () => undefined);
     },
   };
 }
