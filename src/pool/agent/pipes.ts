@@ -23,9 +23,10 @@ export function findOutputFilters(processes: readonly LiveProcess[]): Set<LivePr
   return pipeline.difference(programs);
 }
 
-/** Whether a process writes the standard input of another. */
-export function feeds(wrapper: LiveProcess, { pid }: LiveProcess): boolean {
-  return listOwnPipes(wrapper).has(readProcessLink(pid, "fd/0"));
+/** Whether a process writes the standard input of one of these. */
+export function feedsAny(wrapper: LiveProcess, readers: readonly LiveProcess[]): boolean {
+  const pipes = listOwnPipes(wrapper);
+  return readers.some(({ pid }) => pipes.has(readProcessLink(pid, "fd/0")));
 }
 
 /**

@@ -2,7 +2,7 @@
 // does the work and saves it on SIGTERM.
 
 import { basename } from "node:path";
-import { feeds } from "./pipes.js";
+import { feedsAny } from "./pipes.js";
 import { type LiveProcess, readProcessLink, readSystemFile } from "./process-tree.js";
 
 /** The name of a shell's executable, which may have a suffix, as in `ksh93` or `bash (deleted)`. */
@@ -42,7 +42,7 @@ export function listAwaited(process: LiveProcess, all: readonly LiveProcess[]): 
   // The end of this process would break the program's output, or make the system interrupt it. But
   // a program that reads its input from this process needs that end, in order to stop reading.
   if (!process.catchesTerm || isForkServer(process))
-    return !isShell(process) && savers.some((it) => feeds(process, it)) ? [] : savers;
+    return savers.length > 0 && !isShell(process) && feedsAny(process, savers) ? [] : savers;
   // A handler may pass the signal to a rank launcher. And if a shell ends before another process
   // group of its session, in which a process is paused, the system sends that group SIGHUP.
   const isJob = ({ group, session }: LiveProcess): boolean =>
